@@ -23,7 +23,10 @@ export type EditSwitch = {
 /** Loads the edited files. No other module may have imported them yet. */
 export async function installEditSwitch(all: readonly Edit[]): Promise<EditSwitch> {
   const sites = new Map<Edit, Site>();
-  const files = [...new Set(all.map(({ file }) => file))];
+  // Agents run in another context, where their code cannot be switched.
+  const files = [...new Set(all.map(({ file }) => file))].filter(
+    (file) => !file.startsWith('agents/'),
+  );
   const urlOf = (file: string): string => new URL(file, REPOSITORY_URL).href;
   substituteModules(new Map(files.map((file) => [urlOf(file), instrument(file, all, sites)])));
   const modules = new Map<string, SwitchableModule>();

@@ -6,7 +6,7 @@ import type { Prng } from '@holdfast/base';
 import { FENCE_PEER_EXIT } from '@holdfast/simulated-drbd';
 import { between, type Host } from '@holdfast/world';
 import type { ResourceDesign } from '../scenario/scenario.ts';
-import type { Cibadmin } from './cibadmin.ts';
+import type { Cibadmin } from '../agents/cibadmin.ts';
 import { allowedNode, createWords, deleteWords, peerState, YIELD_PATH } from './constraint.ts';
 
 const HANDLER_TIMEOUT_MS = 90_000;

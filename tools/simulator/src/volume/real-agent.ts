@@ -1,46 +1,31 @@
 /** Runs the real ocf:holdfast:volume on a simulated host, with the simulated DRBD and the product's cluster commands. */
-import type { AgentContext, Ran } from '@holdfast/agent';
+import type { AgentContext } from '@holdfast/agent';
 import { fail, InvariantError, OCF } from '@holdfast/base';
-import type { CommandResult } from '@holdfast/simulated-drbd';
-import { type AgentRun, between } from '@holdfast/world';
-import { agentRealm } from './agent-realm.ts';
+import type { AgentRun } from '@holdfast/world';
+import { CLUSTER_COMMANDS } from '../agents/cibadmin.ts';
+import { basicContext, type Command, performWithFault } from '../agents/context.ts';
+import { AgentPromise, loadAgent, type Perform } from '../agents/realm.ts';
 import { DRBD_RESOURCE } from './constraint.ts';
 import type { Replica } from './replica.ts';
 
-type Call = {
-  readonly replica: Replica;
-  readonly isWanted: () => boolean;
-  readonly exit: (result: CommandResult) => void;
-};
-
-const TIMED_OUT: Ran = { code: undefined, stdout: '', stderr: '', failure: 'timed out' };
 const NOT_SIMULATED = 99;
 const TEST_READ_MS = { healthy: 1, failing: 1, slow: 4000, hanging: undefined };
 
-/** A run that fails or hangs does so before its action or, just as often, after the action has taken effect. */
+let perform: Perform | undefined;
+
 export function runRealAgent(run: AgentRun, replica: Replica): void {
   const { resource, task } = run.op;
   const parameters = { ...run.op.parameters, drbd_resource: DRBD_RESOURCE };
-  const { perform, drain } = agentRealm();
-  const exit = (code: number, reason: string): void => {
-    if (run.fault === undefined) run.exit(code, { reason });
-    else if (run.fault === 'fails') run.exit(OCF.error);
-  };
-  if (run.fault !== undefined && run.machine.random.chance(1, 2)) {
-    run.after(between(run.machine.random, 2, 40), exit.bind(undefined, OCF.error, ''));
-    return;
-  }
-  perform(
-    ({ code, reason }) => {
-      run.after(0, () => {
-        updateService(run, code);
-        exit(code, reason);
-      });
+  performWithFault(
+    run,
+    (done) => {
+      perform ??= loadAgent('@holdfast/volume');
+      perform(done, { resource, task, parameters }, contextOf(run, replica));
     },
-    { resource, task, parameters },
-    contextOf(run, replica),
+    ({ code }) => {
+      updateService(run, code);
+    },
   );
-  drain();
 }
 
 function updateService({ services, op: { resource, task } }: AgentRun, code: number): void {
@@ -54,35 +39,9 @@ function updateService({ services, op: { resource, task } }: AgentRun, code: num
 }
 
 function contextOf(run: AgentRun, replica: Replica): AgentContext {
-  const { Promise: AgentPromise, drain } = agentRealm();
-  const { host, files } = replica;
-  const resumeAfter = (waitMs: number, resume: () => void): void => {
-    run.after(waitMs, () => {
-      resume();
-      drain();
-    });
-  };
+  const { files } = replica;
   return {
-    run: (words, { timeoutMs = Infinity } = {}) =>
-      new AgentPromise((resolve) => {
-        const untilMs = host.now() + timeoutMs;
-        if (timeoutMs < Infinity) resumeAfter(timeoutMs, resolve.bind(undefined, TIMED_OUT));
-        execute(words, {
-          replica,
-          isWanted: () => run.isAlive() && host.now() < untilMs,
-          exit: (result) => {
-            if (result.code === NOT_SIMULATED) throw new InvariantError(result.stderr);
-            resumeAfter(
-              between(host.random, 1, 20),
-              resolve.bind(undefined, { ...result, failure: undefined }),
-            );
-          },
-        });
-      }),
-    sleep: (ms) =>
-      new AgentPromise((resolve) => {
-        resumeAfter(ms, resolve);
-      }),
+    ...basicContext(run, 'volume', execute.bind(undefined, replica)),
     files: {
       read: (path) => AgentPromise.resolve(files.get(path)),
       write: (path, text) => AgentPromise.resolve(void files.set(path, text)),
@@ -93,25 +52,22 @@ function contextOf(run: AgentRun, replica: Replica): AgentContext {
       info: () => AgentPromise.resolve(undefined),
       signal: () => AgentPromise.resolve(false),
     },
-    now: () => host.wallMs(),
-    monotonicNow: () => host.now(),
-    log: (_severity, text) => {
-      host.log(`volume agent: ${text}`);
-    },
-    stateFolder: '/run',
   };
 }
 
 /** The command starts in an event of its own, so that the agent cannot catch a violated invariant. */
-function execute(words: readonly string[], { replica, isWanted, exit }: Call): void {
+function execute(replica: Replica, { words, isWanted, exit }: Command): void {
   const [program = ''] = words;
   const isTestRead = program === 'flock';
   const waitMs = isTestRead ? TEST_READ_MS[replica.condition] : 0;
   if (waitMs === undefined) return;
   replica.host.later(waitMs, () => {
-    if (program.startsWith('drbd')) replica.execute(words, exit);
-    else if (['cibadmin', 'crm_attribute', 'crm_node', 'attrd_updater'].includes(program))
-      replica.cibadmin.execute(words, isWanted, exit);
+    if (program.startsWith('drbd'))
+      replica.execute(words, (result) => {
+        if (result.code === NOT_SIMULATED) throw new InvariantError(result.stderr);
+        exit(result);
+      });
+    else if (CLUSTER_COMMANDS.includes(program)) replica.cibadmin.execute(words, isWanted, exit);
     else {
       const stdout =
         isTestRead && replica.condition !== 'failing' ? '' : query(words.join(' '), replica);

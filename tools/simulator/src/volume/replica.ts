@@ -19,8 +19,8 @@ import {
   stepDrbd,
 } from '@holdfast/simulated-drbd';
 import { Alarm, type Host, type World } from '@holdfast/world';
+import { Cibadmin } from '../agents/cibadmin.ts';
 import type { ResourceDesign } from '../scenario/scenario.ts';
-import { Cibadmin } from './cibadmin.ts';
 import { allowedNode, DRBD_RESOURCE } from './constraint.ts';
 import { Handlers } from './handlers.ts';
 
@@ -71,7 +71,7 @@ export class Replica {
     this.host = host;
     this.peer = parts.peer;
     this.design = parts.design;
-    this.cibadmin = new Cibadmin(world, host);
+    this.cibadmin = new Cibadmin(world, host, { DRBD_RESOURCE });
     this.#parts = parts;
     this.#random = world.random(`replica ${host.name}`);
     this.#metadata = parts.metadata;

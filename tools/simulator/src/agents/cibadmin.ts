@@ -1,4 +1,4 @@
-/** Runs the product's `cibadmin` and attribute commands against a simulated daemon, for DRBD's handlers and the volume agent. */
+/** Runs the product's `cibadmin` and attribute commands against a simulated daemon, for agents and DRBD's handlers. */
 import { attributeRecords } from '@holdfast/attributes';
 import { fail, InvariantError, ok, type Result } from '@holdfast/base';
 import {
@@ -19,10 +19,13 @@ import {
   type ToolResult,
 } from '@holdfast/pacemaker-tools';
 import type { Host, World } from '@holdfast/world';
-import { DRBD_RESOURCE } from './constraint.ts';
 
 type Daemon = NonNullable<Host['daemon']>;
 type Reply = (answer: unknown) => void;
+
+export const CLUSTER_COMMANDS: readonly string[] = [
+  ...['cibadmin', 'crm_attribute', 'crm_node', 'attrd_updater'],
+];
 
 const WATCH_MS = 100;
 const KILLED: ToolResult = { code: 1, stdout: '', stderr: 'the daemon did not respond' };
@@ -31,9 +34,11 @@ export class Cibadmin {
   readonly #world: World;
   readonly #host: Host;
   readonly #replies = new Map<string, Reply>();
+  readonly #environment: Readonly<Record<string, string>>;
   #requests = 0;
 
-  constructor(world: World, host: Host) {
+  constructor(world: World, host: Host, environment: Readonly<Record<string, string>> = {}) {
+    this.#environment = environment;
     this.#world = world;
     this.#host = host;
     world.on('answered', ({ id, answer }) => {
@@ -67,7 +72,7 @@ export class Cibadmin {
     };
     watch();
     const steps = runTool({
-      ...{ program, words, environment: { DRBD_RESOURCE }, user: 'root', version: '' },
+      ...{ program, words, environment: this.#environment, user: 'root', version: '' },
       ...{ node: { name, id: 0 }, host: name, nowMs: host.now() },
     });
     const resume: Reply = (answer) => {

@@ -1,0 +1,77 @@
+/** The parts of a real agent's context that do not depend on its service: time, commands and the cluster's tools. */
+import type { AgentContext, Performed, Ran } from '@holdfast/agent';
+import { OCF } from '@holdfast/base';
+import { type AgentRun, between } from '@holdfast/world';
+import { AgentPromise, drainAgents } from './realm.ts';
+
+export type Printed = { readonly code: number; readonly stdout: string; readonly stderr: string };
+
+/** A command that an agent has started. It is killed as soon as `isWanted` returns false. */
+export type Command = {
+  readonly words: readonly string[];
+  readonly isWanted: () => boolean;
+  readonly exit: (result: Printed) => void;
+};
+
+const TIMED_OUT: Ran = { code: undefined, stdout: '', stderr: '', failure: 'timed out' };
+
+/** A run that fails or hangs does so before its action or, just as often, after the action has taken effect. */
+export function performWithFault(
+  run: AgentRun,
+  perform: (done: (result: Performed) => void) => void,
+  onResult: (result: Performed) => void,
+): void {
+  const exit = (code: number, reason: string): void => {
+    if (run.fault === undefined) run.exit(code, { reason });
+    else if (run.fault === 'fails') run.exit(OCF.error);
+  };
+  if (run.fault !== undefined && run.machine.random.chance(1, 2)) {
+    run.after(between(run.machine.random, 2, 40), exit.bind(undefined, OCF.error, ''));
+    return;
+  }
+  perform((result) => {
+    run.after(0, () => {
+      onResult(result);
+      exit(result.code, result.reason);
+    });
+  });
+}
+
+export function basicContext(
+  run: AgentRun,
+  name: string,
+  execute: (command: Command) => void,
+): Pick<AgentContext, 'run' | 'sleep' | 'now' | 'monotonicNow' | 'log' | 'stateFolder'> {
+  const { machine } = run;
+  const resumeAfter = (waitMs: number, resume: () => void): void => {
+    run.after(waitMs, () => {
+      resume();
+      drainAgents();
+    });
+  };
+  return {
+    run: (words, { timeoutMs = Infinity } = {}) =>
+      new AgentPromise((resolve) => {
+        const untilMs = machine.now() + timeoutMs;
+        if (timeoutMs < Infinity) resumeAfter(timeoutMs, resolve.bind(undefined, TIMED_OUT));
+        execute({
+          words,
+          isWanted: () => run.isAlive() && machine.now() < untilMs,
+          exit: (result) => {
+            const ran = { ...result, failure: undefined };
+            resumeAfter(between(machine.random, 1, 20), resolve.bind(undefined, ran));
+          },
+        });
+      }),
+    sleep: (ms) =>
+      new AgentPromise((resolve) => {
+        resumeAfter(ms, resolve);
+      }),
+    now: () => machine.wallMs(),
+    monotonicNow: () => machine.now(),
+    log: (_severity, text) => {
+      machine.log(`${name} agent: ${text}`);
+    },
+    stateFolder: '/run',
+  };
+}

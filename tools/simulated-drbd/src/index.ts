@@ -1,3 +1,4 @@
+export { FENCE_PEER_FAILED, findFencePeerRefusal } from './fence-peer.ts';
 export { FENCE_PEER_EXIT } from './fencing.ts';
 export { synchronizedMetadata } from './generations.ts';
 export { nextDrbdDeadline, stepDrbd } from './machine.ts';
@@ -9,6 +10,7 @@ export {
   type DeviceErrorCode,
   type DeviceRequest,
   type DiskCondition,
+  type DiskState,
   type DrbdConfig,
   type DrbdEffect,
   type DrbdInput,

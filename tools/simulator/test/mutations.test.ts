@@ -16,6 +16,7 @@ const AREAS = [
   'leases',
   'migration',
   'planted',
+  'postgres',
   'quorum',
   'recovery',
   'repairs',

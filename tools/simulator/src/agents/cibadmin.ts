@@ -37,7 +37,7 @@ export class Cibadmin {
   readonly #environment: Readonly<Record<string, string>>;
   #requests = 0;
 
-  constructor(world: World, host: Host, environment: Readonly<Record<string, string>> = {}) {
+  constructor(world: World, host: Host, environment: Readonly<Record<string, string>>) {
     this.#environment = environment;
     this.#world = world;
     this.#host = host;

@@ -13,26 +13,27 @@ export type Command = {
   readonly exit: (result: Printed) => void;
 };
 
+type AgentPrinted = Parameters<AgentRun['exit']>[1];
+
 const TIMED_OUT: Ran = { code: undefined, stdout: '', stderr: '', failure: 'timed out' };
 
 /** A run that fails or hangs does so before its action or, just as often, after the action has taken effect. */
 export function performWithFault(
   run: AgentRun,
   perform: (done: (result: Performed) => void) => void,
-  onResult: (result: Performed) => void,
+  onResult: (result: Performed) => AgentPrinted,
 ): void {
-  const exit = (code: number, reason: string): void => {
-    if (run.fault === undefined) run.exit(code, { reason });
+  const exit = (code: number, printed?: AgentPrinted): void => {
+    if (run.fault === undefined) run.exit(code, printed);
     else if (run.fault === 'fails') run.exit(OCF.error);
   };
   if (run.fault !== undefined && run.machine.random.chance(1, 2)) {
-    run.after(between(run.machine.random, 2, 40), exit.bind(undefined, OCF.error, ''));
+    run.after(between(run.machine.random, 2, 40), exit.bind(undefined, OCF.error, undefined));
     return;
   }
   perform((result) => {
     run.after(0, () => {
-      onResult(result);
-      exit(result.code, result.reason);
+      exit(result.code, { reason: result.reason, ...onResult(result) });
     });
   });
 }

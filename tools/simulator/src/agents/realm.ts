@@ -58,10 +58,10 @@ export function loadAgent(name: keyof Packages, substitutes: Substitutes = {}): 
   };
 }
 
-const awaitInContext = runInContext(
-  'async (promise, done) => done(await promise)',
-  context,
-) as (promise: Promise<Performed>, done: (result: Performed) => void) => Promise<void>;
+const awaitInContext = runInContext('async (promise, done) => done(await promise)', context) as (
+  promise: Promise<Performed>,
+  done: (result: Performed) => void,
+) => Promise<void>;
 
 function library(id: string): Exports {
   return libraries.getOrInsertComputed(id, () => {

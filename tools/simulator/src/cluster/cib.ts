@@ -54,6 +54,7 @@ export function primitiveElement(
     hasRecipeTimeouts = false,
     allowsMigration,
     hotStandby,
+    postgres,
   }: Omit<ResourceDesign, 'id'>,
   meta: Values = {},
 ): XmlElement {
@@ -67,7 +68,7 @@ export function primitiveElement(
       ...(kind === 'migratable' && { 'allow-migrate': 'true' }),
       ...(hotStandby === 'service' && { 'service-check': 'localhost:80' }),
     }),
-    ...nvSet('instance_attributes', `${id}-parameters`, parameters),
+    ...nvSet('instance_attributes', `${id}-parameters`, { ...parameters, ...postgres?.parameters }),
     operations(id, [
       { name: 'monitor', interval: `${monitorS}s`, timeout: monitor },
       ...(isPromotable({ kind })
@@ -88,7 +89,7 @@ function resourceElement(resource: ResourceDesign, cluster: ClusterDesign): XmlE
   const cloneMeta = {
     interleave: 'true',
     ...(isPromotable(resource) && { promotable: 'true' }),
-    ...(kind === 'volume' && { notify: 'true' }),
+    ...((kind === 'volume' || kind === 'postgres') && { notify: 'true' }),
     ...(resource.hotStandby === 'service' && { 'hot-standby': 'true' }),
   };
   return newXmlElement('clone', { id: topIdOf(resource) }, [

@@ -16,6 +16,7 @@ import { type ClusterChoice, drawCluster } from './cluster.ts';
 import { drawEpisodes } from './episodes.ts';
 import { drawDemandingExercise, drawExercises, LATE_EXERCISE, LONG_EXERCISE } from './exercises.ts';
 import { withHotStandby } from './hot-standby.ts';
+import { drawReplicatedData } from './replicated-data.ts';
 import { withSbd } from './sbd.ts';
 import { drawMembershipWalk } from './membership-walk.ts';
 import { drawSingleFailures } from './single-failures.ts';
@@ -185,6 +186,9 @@ export function drawScenario(choice: ScenarioChoice): Scenario {
   const series = SERIES.get(exercise ?? '');
   if (series !== undefined)
     return { seed, level, ...series(randomStream(seed, 'series'), nodeCount) };
+  const isFree = isUnrestricted(choice) && (choice.hangs ?? choice.isUnattended) === undefined;
+  const data = isFree ? drawReplicatedData(seed) : undefined;
+  if (data !== undefined) return { seed, level, ...data };
   const hangs = drawHangCount(choice);
   if (hangs !== undefined) return drawHangScenario(seed, level, hangs);
   if (exercise !== undefined || isExercised(choice))

@@ -5,6 +5,7 @@ import { drawAdvice } from './advice.ts';
 import { drawHotStandby } from './hot-standby.ts';
 import { drawLeaseExpiries } from './leases.ts';
 import { drawLoneStarts } from './lone-starts.ts';
+import { drawPostgres, drawVolume } from './replicated-data.ts';
 import { drawShortDelays } from './short-delays.ts';
 import { drawTechnician } from './technician.ts';
 import { drawTicketMerges } from './tickets.ts';
@@ -22,6 +23,8 @@ export const SERIES: ReadonlyMap<string, Series> = new Map<string, Series>([
   ['yielding', drawYielding],
   ['disk-faults', drawDiskFaults],
   ['live-migration', drawLiveMigration],
+  ['postgres', drawPostgres],
+  ['volume', drawVolume],
   ['advice', drawAdvice],
   ['hot-standby', drawHotStandby],
 ]);

@@ -10,8 +10,23 @@ import {
 } from '../scenario/scenario.ts';
 
 export function withVolume(random: Prng, cluster: ClusterDesign): ClusterDesign {
-  const { nodes, delay } = cluster;
-  if (nodes !== 2 || !random.chance(1, 4)) return cluster;
+  return cluster.nodes === 2 && random.chance(1, 4) ? addVolume(random, cluster) : cluster;
+}
+
+/** Gives a pair a volume whose disks the steps may damage. */
+export function withDiskFaults(random: Prng, pair: ClusterDesign): ClusterDesign {
+  const cluster = addVolume(random, pair);
+  const disks = { diskFaultVersion: pick(random, [8, 9] as const), hasDiskSteps: true };
+  const resources = cluster.resources.map((each) => ({
+    ...each,
+    hasRecipeTimeouts: true,
+    ...(each.kind === 'volume' && disks),
+  }));
+  return { ...cluster, resources };
+}
+
+function addVolume(random: Prng, cluster: ClusterDesign): ClusterDesign {
+  const { delay } = cluster;
   return {
     ...cluster,
     // The fence-peer handler needs a durable change, which a node that may start alone cannot make.

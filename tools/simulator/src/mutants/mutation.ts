@@ -63,7 +63,7 @@ const SCHEMA: JSONSchemaType<MutationEntry> = {
         required: ['file', 'find', 'replace'],
         additionalProperties: false,
         properties: {
-          file: { type: 'string', pattern: '^packages/[\\w-]+/dist(/[\\w-]+)+\\.js$' },
+          file: { type: 'string', pattern: '^(packages|agents)/[\\w-]+/dist(/[\\w-]+)+\\.js$' },
           find: { type: 'string', minLength: 1 },
           replace: { type: 'string' },
         },

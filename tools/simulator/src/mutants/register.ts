@@ -10,7 +10,7 @@
  */
 import { writeSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { type MutatedModules, substituteModules } from './loader.ts';
+import { type MutatedModules, substituteModulesEverywhere } from './loader.ts';
 import { loadMutations, mutatedSources } from './mutation.ts';
 
 const EXIT_CONFIGURATION_ERROR = 78;
@@ -29,7 +29,7 @@ function mutatedModules(name: string): MutatedModules {
 }
 
 try {
-  substituteModules(mutatedModules(process.env['HOLDFAST_MUTATION'] ?? ''));
+  substituteModulesEverywhere(mutatedModules(process.env['HOLDFAST_MUTATION'] ?? ''));
 } catch (error) {
   writeSync(2, `${error instanceof Error ? error.message : String(error)}\n`);
   process.exit(EXIT_CONFIGURATION_ERROR);

@@ -13,6 +13,8 @@ import { lastVoteCount } from '@holdfast/controller';
 const ROUND_MS = 2000;
 /** An outlet that has been off for this long is assumed to have been left off by mistake. */
 const OFF_MS_MAX = 20_000;
+/** A cleanup also erases the failure of a stop that is still running, and would prevent the fencing again and again. */
+const LONG_STOP_MS = 60_000;
 
 export class Repairs {
   /** Set while a technician decides which hosts have power. */
@@ -20,6 +22,7 @@ export class Repairs {
   readonly #stage: Stage;
   readonly #onSwitchOn: (element: string) => void;
   #phase: 'faults' | 'restoring' | 'done' = 'faults';
+  #cleansUpFromMs = 0;
 
   constructor(stage: Stage, onSwitchOn: (element: string) => void) {
     this.#stage = stage;
@@ -30,6 +33,7 @@ export class Repairs {
       if (this.#phase === 'done') this.#phase = 'restoring';
     };
     stage.world.on('membership', redo);
+    this.#watchLongStops();
     stage.world.on('note', ({ note }) => {
       if (note.event === 'op-failed') redo();
     });
@@ -44,6 +48,19 @@ export class Repairs {
     world.log('world', 'all faults are repaired');
     world.repairAll();
     this.#phase = 'restoring';
+  }
+
+  /** After a long stop has failed, the operator lets its repetition fail as well. */
+  #watchLongStops(): void {
+    const { world } = this.#stage;
+    const startedAt = new WeakMap<object, number>();
+    world.on('operation-started', ({ op }) => startedAt.set(op, world.now()));
+    world.on('operation-ended', ({ op, rc }) => {
+      const lengthMs = world.now() - (startedAt.get(op) ?? Infinity);
+      if (op.task === 'stop' && rc !== 0 && lengthMs > LONG_STOP_MS && this.#phase !== 'faults')
+        this.#cleansUpFromMs = world.now() + lengthMs + OFF_MS_MAX;
+    });
+    world.on('powered-off', () => (this.#cleansUpFromMs = 0));
   }
 
   #round(): void {
@@ -81,6 +98,7 @@ export class Repairs {
       operator.edit(host, 'restore the designed configuration', restore, { isReplacement: true });
       return;
     }
+    if (world.now() < this.#cleansUpFromMs) return;
     const isComplete = (): boolean =>
       world.hosts.every(
         (each) =>

@@ -28,6 +28,7 @@ import { cibElement } from '../cluster/cib.ts';
 import { worldOf } from '../cluster/world.ts';
 import { INSTANCE, INSTANCE_LIMIT } from '../exercises/elements.ts';
 import { runExercises } from '../exercises/exercises.ts';
+import { attachDatabase, type Database } from '../postgres/database.ts';
 import type { Scenario, Step } from '../scenario/scenario.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import { runTechnician } from '../technician/technician.ts';
@@ -103,6 +104,7 @@ class Run {
   readonly #availability: AvailabilityChecker;
   readonly #repairs: Repairs;
   readonly #volume: Volume | undefined;
+  readonly #database: Database | undefined;
   readonly #liftFenceLimits: () => void;
   #idleSince: number | undefined;
   #unsettled: Unsettled | undefined;
@@ -121,11 +123,15 @@ class Run {
     };
     if (cluster.properties['no-quorum-policy'] === 'ignore')
       waivers.waive('no-lone-fencing', 'quorum is ignored');
+    if (cluster.properties['resume-policy'] === 'always')
+      for (const guarantee of ['one-quorum', 'no-lone-fencing'] as const)
+        waivers.waive(guarantee, 'resume-policy is always');
     if (cluster.hasClockFaults === true) disturbClocks(world, scenario.seed);
     watchSafety(this.stage);
     watchTickets(this.stage);
     this.#liftFenceLimits = watchFenceLimits(this.stage);
     this.#volume = attachVolume(this.stage);
+    this.#database = attachDatabase(this.stage);
     this.fencing = new FencingChecker(world, cluster, waivers);
     this.explained = watchExplanations(world, cluster, this.fencing.requested);
     this.#availability = new AvailabilityChecker(world, cluster);
@@ -158,6 +164,7 @@ class Run {
     attributes?.end();
     this.fencing.onRepair();
     this.#repairs.repairAll();
+    (this.#volume ?? this.#database)?.repair();
     if (cluster.isUnattended === true) {
       this.#recoverUnattended();
       return;
@@ -169,7 +176,7 @@ class Run {
 
   #findRemainingProblem(): Unsettled | undefined {
     const what = this.#repairs.isDone()
-      ? this.#volume?.findUnfinishedHandler()
+      ? (this.#volume?.findUnfinishedHandler() ?? this.#database?.findProblem())
       : 'the operator has not finished the repairs';
     if (what !== undefined) return { checker: 'liveness', what };
     return differenceBetweenMembers(this.stage.world);

@@ -174,6 +174,8 @@ function* volumeProblems(cluster: ClusterDesign): Problems {
   if (volumes > 1) yield `cluster/resources has ${volumes} volumes, but only one is supported`;
   if (volumes === 1 && cluster.nodes !== 2)
     yield `cluster/nodes is ${cluster.nodes}, but a volume requires 2`;
+  if (cluster.resources.some(({ kind, postgres }) => (kind === 'postgres') !== Boolean(postgres)))
+    yield 'cluster/resources needs the field postgres exactly where the kind is "postgres"';
   if (cluster.resources.some((each) => each.allowsMigration === true && !each.diskFaultVersion))
     yield 'cluster/resources has allowsMigration without diskFaultVersion; set that to 8 or 9';
 }

@@ -6,6 +6,7 @@ import type { Edit } from '../mutants/mutation.ts';
 import { STEP_KINDS } from '../steps/kinds.ts';
 import { MOVE_KINDS } from '../technician/technician.ts';
 import { findInconsistency, SELECTORS } from './consistency.ts';
+import { POSTGRES_ORIGINS } from './postgres.ts';
 import {
   CLIENT_NETWORKS,
   CONSTRAINT_FORMS,
@@ -59,6 +60,11 @@ const RESOURCE = object(
     hasRecipeTimeouts: FLAG,
     failingHandlers: FLAG,
     diskFaultVersion: { enum: [8, 9] },
+    hasDiskSteps: FLAG,
+    postgres: object(
+      { version: integer(14, 18), origin: { enum: POSTGRES_ORIGINS }, parameters: OPTIONS },
+      { hasArchive: FLAG, hasSubscriber: FLAG, hasWeakCommits: FLAG },
+    ),
     allowsMigration: FLAG,
     hotStandby: { enum: ['service', 'address'] },
     injectedBug: { enum: ['acknowledge-early', 'promote-outdated'] },

@@ -1,6 +1,7 @@
 /** A scenario: a cluster and a list of faults and operator actions. It is plain data, which is stored as JSON. */
 import type { InjectedBug } from '@holdfast/simulated-drbd';
 import type { Level } from '@holdfast/world';
+import type { PostgresDesign } from './postgres.ts';
 
 export const NODE_NAMES = ['haone', 'hatwo', 'hathree', 'hafour', 'hafive'] as const;
 
@@ -31,6 +32,7 @@ export const RESOURCE_KINDS = [
   'clone',
   'promotable',
   'volume',
+  'postgres',
 ] as const;
 
 /** Whether the clients of a hot standby use the network of the ring, or one that never fails. */
@@ -62,6 +64,10 @@ export type ResourceDesign = {
   readonly failingHandlers?: boolean;
   /** If set, a volume has this version of DRBD, and the exercise `disk-faults` precedes the steps. */
   readonly diskFaultVersion?: 8 | 9;
+  /** Whether the disks of such a volume are left to the steps, without the exercise. */
+  readonly hasDiskSteps?: boolean;
+  /** Required for the kind `postgres`. */
+  readonly postgres?: PostgresDesign;
   /** Whether the volume agent has `allow_migration`. The exercise is then `live-migration`. */
   readonly allowsMigration?: boolean;
   /** Makes a clone a hot standby, or a service or group the addresses of the clone named by `after`. */
@@ -217,7 +223,7 @@ export function primitivesOf({ id, kind }: ResourceDesign): readonly string[] {
 }
 
 export function isPromotable({ kind }: Pick<ResourceDesign, 'kind'>): boolean {
-  return kind === 'promotable' || kind === 'volume';
+  return kind === 'promotable' || kind === 'volume' || kind === 'postgres';
 }
 
 export function isCloned(resource: ResourceDesign): boolean {

@@ -18,6 +18,7 @@ import {
 const TASKS: Readonly<Partial<Record<ResourceDesign['kind'], readonly string[]>>> = {
   promotable: ['promote', 'demote'],
   volume: ['promote', 'demote', 'notify'],
+  postgres: ['promote', 'demote', 'notify'],
   migratable: ['migrate_to', 'migrate_from'],
 };
 

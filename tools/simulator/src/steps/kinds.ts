@@ -5,6 +5,7 @@ import { CONFIGURATION_ACTIONS } from './configuration-actions.ts';
 import { HOST_FAULTS } from './host-faults.ts';
 import { NEIGHBOR_FAULTS } from './neighbor-faults.ts';
 import { NETWORK_FAULTS } from './network-faults.ts';
+import { POSTGRES_ACTIONS, POSTGRES_FAULTS } from './postgres-steps.ts';
 import { SBD_FAULTS } from './sbd-faults.ts';
 import { SECOND_CLUSTER } from './second-cluster.ts';
 import { SITE_FAULTS } from './site-faults.ts';
@@ -21,6 +22,7 @@ export const FAULTS: StepKinds = {
   ...SECOND_CLUSTER,
   ...SITE_FAULTS,
   ...VOLUME_FAULTS,
+  ...POSTGRES_FAULTS,
   ...CHECK_FAULTS,
 };
 
@@ -29,6 +31,7 @@ export const OPERATOR_ACTIONS: StepKinds = {
   ...CLUSTER_ACTIONS,
   ...TICKET_ACTIONS,
   ...WATCHDOG_ACTIONS,
+  ...POSTGRES_ACTIONS,
 };
 
 export const STEP_KINDS: StepKinds = { ...FAULTS, ...OPERATOR_ACTIONS };

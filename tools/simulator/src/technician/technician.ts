@@ -29,11 +29,8 @@ export function runTechnician(
   moves: readonly Move[],
   volume: Volume | undefined,
 ): boolean {
-  const { world, cluster, waivers } = stage;
+  const { world } = stage;
   const site = new Site(stage, volume);
-  if (cluster.properties['resume-policy'] === 'always')
-    for (const guarantee of ['one-quorum', 'no-lone-fencing'] as const)
-      waivers.waive(guarantee, 'resume-policy is always');
   watchCurrentMarks(world);
   watchOldMachines(world);
   try {

@@ -9,7 +9,13 @@ import { replicationPort, type Volume } from './volume.ts';
 export const RECOVERY_MS = 720_000;
 /** The service counts as restored once it has completed this many writes. */
 const WRITES = 3;
-const FAULTS: readonly DiskCondition[] = ['failing', 'failing', 'hanging', 'hanging', 'slow'];
+export const DISK_FAULTS: readonly DiskCondition[] = [
+  'failing',
+  'failing',
+  'hanging',
+  'hanging',
+  'slow',
+];
 
 const INCIDENTS: Readonly<Record<string, (bench: Bench, host: Host) => void>> = {
   reboot: (bench, host) => {
@@ -41,7 +47,6 @@ function cutPower({ world, random, expendable }: Bench, { name }: Host): void {
 
 export function diskFaults(bench: Bench, volume: Volume): void {
   const { replicas } = volume;
-  watchDetaches(bench, volume);
   for (const event of drawEvents(bench, replicas)) {
     event();
     bench.run(drawFrom(bench.random, [0, 50], [50, 15_000], [15_000, 60_000], [60_000, 150_000]));
@@ -75,7 +80,7 @@ function drawEvents(bench: Bench, replicas: readonly Replica[]): readonly (() =>
     events.splice(random.below(events.length + 1), 0, event);
   for (const replica of random.chance(1, 3) ? replicas : [pick(random, replicas)]) {
     add(() => {
-      replica.setCondition(pick(random, FAULTS));
+      replica.setCondition(pick(random, DISK_FAULTS));
       // A write that hangs can also keep the service on the other node from stopping.
       if (replica.condition === 'hanging')
         for (const { name } of world.hosts) bench.expendable.add(name);
@@ -105,22 +110,4 @@ export function expectService(
   const goal = volume.writer.count() + WRITES;
   bench.eventually(what, () => volume.writer.count() >= goal || isExcused(), RECOVERY_MS);
   volume.checkPrimary();
-}
-
-/** Checks that the agent gives up only a disk that hangs, and only if the peer has all the data. */
-function watchDetaches({ world }: Bench, { replicas, writer }: Volume): void {
-  for (const replica of replicas)
-    replica.onDetach = () => {
-      const { condition, host } = replica;
-      const hasOther = replicas.some(
-        (each) =>
-          each !== replica &&
-          each.status()?.disk === 'UpToDate' &&
-          writer.missingOn(each).length === 0,
-      );
-      if (condition !== 'hanging')
-        world.report('needless-detach', `${host.name} detaches a ${condition} disk`);
-      else if (!hasOther)
-        world.report('needless-detach', `${host.name} detaches the only good copy`);
-    };
 }

@@ -3,7 +3,12 @@
  * checks the state of the peer, runs `cibadmin` once, and takes its success as proof that the peer cannot be promoted.
  */
 import type { Prng } from '@holdfast/base';
-import { FENCE_PEER_EXIT } from '@holdfast/simulated-drbd';
+import {
+  type DiskState,
+  FENCE_PEER_EXIT,
+  FENCE_PEER_FAILED,
+  findFencePeerRefusal,
+} from '@holdfast/simulated-drbd';
 import { between, type Host } from '@holdfast/world';
 import type { ResourceDesign } from '../scenario/scenario.ts';
 import type { Cibadmin } from '../agents/cibadmin.ts';
@@ -13,7 +18,6 @@ const HANDLER_TIMEOUT_MS = 90_000;
 const YIELD_MS = 20_000;
 const POLL_MS = 100;
 const START_MS = 10;
-const EXIT_FAILED = 1;
 
 type HandlerParts = {
   readonly host: Host;
@@ -22,6 +26,7 @@ type HandlerParts = {
   readonly cibadmin: Cibadmin;
   readonly files: ReadonlyMap<string, string>;
   readonly isLonePrimary: () => boolean;
+  readonly readDisk: () => DiskState;
   readonly random: Prng;
 };
 
@@ -42,7 +47,7 @@ export class Handlers {
     const wait = (): void => {
       if (files.has(YIELD_PATH) && host.now() < deadline) host.later(POLL_MS, wait);
       else if (isLonePrimary()) this.#fencePeer(isNeeded, onExit);
-      else onExit(EXIT_FAILED);
+      else onExit(FENCE_PEER_FAILED);
     };
     if (files.has(YIELD_PATH)) wait();
     else this.#fencePeer(isNeeded, onExit);
@@ -58,13 +63,13 @@ export class Handlers {
       };
       const poll = (): void => {
         const state = peerState(host, peer);
-        if (!isNeeded() || host.now() >= deadline) exit(EXIT_FAILED);
+        if (!isNeeded() || host.now() >= deadline) exit(FENCE_PEER_FAILED);
         else if (state === undefined) host.later(POLL_MS, poll);
         else this.#addConstraint(state === 'member' ? 'outdated' : 'fenced', isNeeded, exit);
       };
       // A primary cannot be promoted without its peer if the handler always fails, so only a running one is affected.
       const isRunning = host.services.get(design.id)?.isPromoted === true;
-      if (design.failingHandlers === true && isRunning) exit(EXIT_FAILED);
+      if (design.failingHandlers === true && isRunning) exit(FENCE_PEER_FAILED);
       else poll();
     });
   }
@@ -79,16 +84,18 @@ export class Handlers {
   }
 
   #addConstraint(success: 'outdated' | 'fenced', isNeeded: () => boolean, exit: Exit): void {
-    const { host, peer, design, cibadmin, random } = this.#parts;
+    const { host, peer, design, cibadmin, random, readDisk } = this.#parts;
     const allowed = allowedNode(this.#parts, 'original');
     const isNew = allowed === undefined;
     // An existing constraint may be left from an attempt whose change is not durable.
     const words = isNew ? createWords('original', design, host.name) : ['--bump'];
     const onEnd = (isSuccess: boolean): void => {
       const isProven = isSuccess && (isNew || peerState(host, peer) !== undefined);
-      exit(isProven ? FENCE_PEER_EXIT[success] : EXIT_FAILED);
+      exit(isProven ? FENCE_PEER_EXIT[success] : FENCE_PEER_FAILED);
     };
-    if (!isNew && allowed !== host.name) exit(EXIT_FAILED);
+    const owner = allowed === host.name ? 'own' : 'peer';
+    const refusal = findFencePeerRefusal({ disk: readDisk(), constraint: isNew ? 'none' : owner });
+    if (refusal !== undefined) exit(refusal);
     else
       host.later(between(random, 1, 100), () => {
         cibadmin.run(words, isNeeded, onEnd);

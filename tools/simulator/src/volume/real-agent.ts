@@ -1,6 +1,6 @@
 /** Runs the real ocf:holdfast:volume on a simulated host, with the simulated DRBD and the product's cluster commands. */
 import type { AgentContext } from '@holdfast/agent';
-import { fail, InvariantError, OCF } from '@holdfast/base';
+import { InvariantError, OCF, ok } from '@holdfast/base';
 import type { AgentRun } from '@holdfast/world';
 import { CLUSTER_COMMANDS } from '../agents/cibadmin.ts';
 import { basicContext, type Command, performWithFault } from '../agents/context.ts';
@@ -24,6 +24,7 @@ export function runRealAgent(run: AgentRun, replica: Replica): void {
     },
     ({ code }) => {
       updateService(run, code);
+      return {};
     },
   );
 }
@@ -39,7 +40,7 @@ function updateService({ services, op: { resource, task } }: AgentRun, code: num
 }
 
 function contextOf(run: AgentRun, replica: Replica): AgentContext {
-  const { files } = replica;
+  const { files, saves } = replica;
   return {
     ...basicContext(run, 'volume', execute.bind(undefined, replica)),
     files: {
@@ -47,10 +48,13 @@ function contextOf(run: AgentRun, replica: Replica): AgentContext {
       write: (path, text) => AgentPromise.resolve(void files.set(path, text)),
       remove: (path) => AgentPromise.resolve(void files.delete(path)),
     },
-    launch: () => AgentPromise.resolve(fail('processes are not simulated')),
+    launch: (words) => AgentPromise.resolve(ok(saves.launch(words))),
     processes: {
-      info: () => AgentPromise.resolve(undefined),
-      signal: () => AgentPromise.resolve(false),
+      info: (pid) =>
+        AgentPromise.resolve(
+          saves.isRunning(pid) ? { pid, startTime: '1', isZombie: false } : undefined,
+        ),
+      signal: (pid) => AgentPromise.resolve(saves.kill(pid)),
     },
   };
 }
@@ -62,6 +66,9 @@ function execute(replica: Replica, { words, isWanted, exit }: Command): void {
   const waitMs = isTestRead ? TEST_READ_MS[replica.condition] : 0;
   if (waitMs === undefined) return;
   replica.host.later(waitMs, () => {
+    const { host, saves } = replica;
+    if (words.includes('--discard-my-data') && !saves.isCurrent())
+      host.context.report('writes-discarded', `${host.name} discards a copy that is not saved`);
     if (program.startsWith('drbd'))
       replica.execute(words, (result) => {
         if (result.code === NOT_SIMULATED) throw new InvariantError(result.stderr);
@@ -69,16 +76,16 @@ function execute(replica: Replica, { words, isWanted, exit }: Command): void {
       });
     else if (CLUSTER_COMMANDS.includes(program)) replica.cibadmin.execute(words, isWanted, exit);
     else {
-      const stdout =
-        isTestRead && replica.condition !== 'failing' ? '' : query(words.join(' '), replica);
+      const stdout = isTestRead && replica.condition !== 'failing' ? '' : query(words, replica);
       exit({ code: stdout === undefined ? 1 : 0, stdout: stdout ?? '', stderr: '' });
     }
   });
 }
 
 /** Returns the output of a command, or undefined if it fails. */
-function query(line: string, replica: Replica): string | undefined {
+function query(words: readonly string[], replica: Replica): string | undefined {
+  const line = words.join(' ');
   if (line === 'cat /proc/drbd') return replica.readProc();
   if (line === 'uname -n') return replica.host.name;
-  return line.startsWith('test -e /dev/') ? '' : undefined;
+  return line.startsWith('test -e /dev/') ? '' : replica.saves.query(words);
 }

@@ -23,6 +23,7 @@ import { Cibadmin } from '../agents/cibadmin.ts';
 import type { ResourceDesign } from '../scenario/scenario.ts';
 import { allowedNode, DRBD_RESOURCE } from './constraint.ts';
 import { Handlers } from './handlers.ts';
+import { Saves } from './saves.ts';
 
 export const DISK_BYTES = 2 * BLOCK_BYTES;
 
@@ -56,9 +57,11 @@ export class Replica {
   readonly image = new Uint8Array(DISK_BYTES);
   /** The files of the real agent. */
   readonly files = new Map<string, string>();
+  readonly saves: Saves = new Saves(this);
   /** Called before the agent detaches the disk. */
   onDetach: (() => void) | undefined;
   #hasFailed = false;
+  #hasBeenHealthy = true;
   #condition: DiskCondition = 'healthy';
   readonly #parts: ReplicaParts;
   readonly #random: Prng;
@@ -126,6 +129,7 @@ export class Replica {
     if (condition === this.#condition) return;
     this.host.log(`the volume's disk is now ${condition}`);
     this.#condition = condition;
+    this.#hasBeenHealthy &&= condition === 'slow' || condition === 'healthy';
     this.#hasFailed ||= condition === 'failing';
     this.#step({ kind: 'disk', condition });
   }
@@ -135,6 +139,11 @@ export class Replica {
     const allowed = allowedNode(this, 'original');
     if (!this.#metadata.wasUpToDate) return true;
     return allowed === undefined ? this.#hasFailed : allowed === this.peer;
+  }
+
+  /** Returns true if nothing on this disk shows that it may lack writes. */
+  seemsCurrent(): boolean {
+    return this.#hasBeenHealthy && this.#metadata.isConsistent && this.#metadata.wasUpToDate;
   }
 
   /** Puts an empty disk in the place of a detached one. */
@@ -185,6 +194,7 @@ export class Replica {
       cibadmin: this.cibadmin,
       files: this.files,
       isLonePrimary: () => state.role === 'Primary' && state.peerRole === 'Unknown',
+      readDisk: () => state.disk,
       random: this.#random,
     });
     return { state, alarm, handlers, callers: new Map(), wasInSync: false };

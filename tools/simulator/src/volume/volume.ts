@@ -1,4 +1,4 @@
-/** A volume that is replicated between two hosts, and the checks of its data: `writes-lost` and `split-brain`. */
+/** A volume that is replicated between two hosts, and the checks of its data: `writes-lost`, `split-brain` and others. */
 import { isDrbdUpToDate } from '@holdfast/drbd';
 import { type DrbdMessage, synchronizedMetadata } from '@holdfast/simulated-drbd';
 import type { AgentRun, World } from '@holdfast/world';
@@ -19,6 +19,9 @@ type VolumeParts = {
 /** The time that an operator needs to resolve a split brain. */
 const RESOLVE_MS = 5000;
 const UNMOUNT_POLL_MS = 200;
+const REPAIR_EVERY_MS = 20_000;
+
+const volumes = new WeakMap<World, Volume>();
 
 /** Returns the name of a node's replication port. Cutting the path between two ports affects only the replication. */
 export function replicationPort(node: string): string {
@@ -28,7 +31,11 @@ export function replicationPort(node: string): string {
 /** Adds the cluster's volume to the world. Returns undefined if the cluster has none. */
 export function attachVolume(parts: VolumeParts): Volume | undefined {
   const design = parts.cluster.resources.find(({ kind }) => kind === 'volume');
-  return design && new Volume(parts, design);
+  return design && volumes.getOrInsert(parts.world, new Volume(parts, design));
+}
+
+export function volumeOf(world: World): Volume {
+  return volumes.get(world) as Volume;
 }
 
 export class Volume {
@@ -58,8 +65,11 @@ export class Volume {
       return new Replica({ world, host, peer, design, metadata, send, onRefusal });
     });
     this.writer = new Writer(world, this.replicas, user);
-    this.hasExercise = design.diskFaultVersion !== undefined;
-    if (this.hasExercise) world.agentModels.set(user, this.#runFilesystemAgent.bind(this));
+    if (design.hasDiskSteps === true) this.writer.onWrite = this.#checkConstraint.bind(this);
+    this.hasExercise = design.diskFaultVersion !== undefined && design.hasDiskSteps !== true;
+    for (const replica of this.replicas) replica.onDetach = this.#checkDetach.bind(this, replica);
+    if (design.diskFaultVersion !== undefined)
+      world.agentModels.set(user, this.#runFilesystemAgent.bind(this));
     world.agentModels.set(design.id, (run) => {
       if (world.retired.some((old) => old === run.machine)) world.serviceModel(run);
       else runRealAgent(run, this.replicaOn(run.machine.name));
@@ -120,6 +130,43 @@ export class Volume {
     return undefined;
   }
 
+  /** Makes the disks work again. An operator then replaces a lost disk whenever its peer is an up-to-date primary. */
+  repair(): void {
+    if (this.replicas[0]?.design.hasDiskSteps !== true) return;
+    for (const replica of this.replicas) {
+      replica.setCondition('healthy');
+      const { role, disk } = this.replicaOn(replica.peer).status() ?? {};
+      const isRunning = replica.host.services.get(replica.design.id)?.isHealthy === true;
+      const isLost = isRunning && (replica.status()?.disk ?? 'Diskless') === 'Diskless';
+      if (isLost && role === 'Primary' && disk === 'UpToDate') replica.replaceDisk();
+    }
+    this.#parts.world.queue.after(REPAIR_EVERY_MS, this.repair.bind(this));
+  }
+
+  /** Checks that the cluster knows of every write that a seemingly current copy lacks. */
+  #checkConstraint(replica: Replica): void {
+    const peer = this.replicaOn(replica.peer);
+    const { name, daemon } = replica.host;
+    const isAlone = replica.status()?.peerRole === 'Unknown' && daemon !== undefined;
+    if (!isAlone || !peer.seemsCurrent() || this.#isWaived()) return;
+    const allowed = allowedNode(replica, 'original') ?? allowedNode(replica, 'copy');
+    if (allowed !== name && this.writer.missingOn(peer).length > 0)
+      this.#parts.world.report(
+        'unrecorded-write',
+        `${name} writes alone, but no constraint keeps ${replica.peer} from being promoted`,
+      );
+  }
+
+  /** Checks that the agent gives up only a disk that hangs, and only if the peer has all the data. */
+  #checkDetach({ condition, host, peer }: Replica): void {
+    const { world } = this.#parts;
+    const other = this.replicaOn(peer);
+    if (condition !== 'hanging')
+      world.report('needless-detach', `${host.name} detaches a ${condition} disk`);
+    else if (other.status()?.disk !== 'UpToDate' || this.writer.missingOn(other).length > 0)
+      world.report('needless-detach', `${host.name} detaches the only good copy`);
+  }
+
   /** After a broken handover, the copy that has lost stays primary until it is demoted, but cannot write. */
   #isIdleSecondPrimary(replica: Replica): boolean {
     const { isSuspended, peerRole } = replica.status() ?? {};
@@ -162,9 +209,11 @@ export class Volume {
 
   /** If the split brain is not a violation, an operator resolves it by discarding the changes of a secondary. */
   #onSplitBrain(node: string): void {
-    const { world } = this.#parts;
+    const { world, cluster } = this.#parts;
     if (!this.#isWaived())
       world.report('split-brain', `DRBD on ${node} refuses to connect to its peer`);
+    // With this policy, the agent resolves it.
+    if (cluster.properties['resume-policy'] === 'always') return;
     world.queue.after(RESOLVE_MS, () => {
       const victim = this.replicas.find((replica) => replica.status()?.role !== 'Primary');
       for (const replica of this.replicas)

@@ -22,6 +22,8 @@ export class Writer {
   readonly #world: World;
   readonly #acknowledged: Acknowledgment[] = [];
   #records = 0;
+  /** Called when a write has been acknowledged. */
+  onWrite: ((replica: Replica) => void) | undefined;
 
   /** `resource` is the primitive that holds the device open. */
   constructor(world: World, replicas: readonly Replica[], resource: string) {
@@ -72,6 +74,7 @@ export class Writer {
     replica.request({ kind: 'write', offset: offsetOf(record), data }, (isSuccess) => {
       if (isSuccess)
         this.#acknowledged.push({ record, node: replica.host.name, at: this.#world.now() });
+      if (isSuccess) this.onWrite?.(replica);
       done(isSuccess);
     });
   }

@@ -1,0 +1,185 @@
+/** A replicated PostgreSQL database on all hosts, with its client and its administrator. */
+import type { Prng } from '@holdfast/base';
+import { between, drawFrom, type Host, type World } from '@holdfast/world';
+import type { PostgresDesign } from '../scenario/postgres.ts';
+import type { Stage } from '../steps/step-kind.ts';
+import { copyData, createData, type Data, lastRecord, type WalRecord } from './data.ts';
+import { Ledger, recordedStates } from './ledger.ts';
+import { PostgresNode, type Site } from './node.ts';
+import { RealAgent } from './real-agent.ts';
+import type { Server } from './server.ts';
+import { advanceStreams } from './streams.ts';
+import { Subscriber } from './subscriber.ts';
+
+/** How long the administrator leaves the database without a primary before following the agent's advice. */
+const PATIENCE_MS = 45_000;
+const LAST_COMMIT_MS_MAX = 3000;
+const ADVICE = /(?:accept the loss.*|replaced): (crm_attribute --node (\S+) .*)$/;
+
+const databases = new WeakMap<World, Database>();
+
+/** Adds the cluster's database to the world. Returns undefined if the cluster has none. */
+export function attachDatabase(stage: Stage): Database | undefined {
+  const { id = '', postgres } = stage.cluster.resources.find((each) => each.postgres) ?? {};
+  return postgres && databases.getOrInsert(stage.world, new Database(stage, id, postgres));
+}
+
+export function databaseOf(world: World): Database {
+  return databases.get(world) as Database;
+}
+
+export class Database implements Site {
+  readonly world: World;
+  readonly resource: string;
+  readonly design: PostgresDesign;
+  readonly nodes: readonly PostgresNode[];
+  readonly archived = new Set<number>();
+  readonly subscriber: Subscriber | undefined;
+  readonly ledger: Ledger;
+  isRepaired = false;
+  readonly #agents: ReadonlyMap<string, RealAgent>;
+  readonly #random: Prng;
+  #serial = 0;
+  #servedAtMs = 0;
+
+  constructor({ world, waivers }: Stage, resource: string, design: PostgresDesign) {
+    this.world = world;
+    this.resource = resource;
+    this.design = design;
+    this.subscriber = design.hasSubscriber === true ? new Subscriber() : undefined;
+    this.nodes = world.hosts.map((host) => new PostgresNode(this, host));
+    this.ledger = new Ledger(this, waivers);
+    this.#agents = new Map(this.nodes.map((node) => [node.host.name, new RealAgent(node)]));
+    this.#random = world.random('postgres');
+    world.agentModels.set(resource, (run) => {
+      this.ledger.onParameters(run.op.parameters);
+      this.#agents.get(run.machine.name)?.run(run);
+    });
+    this.#installData();
+    this.#advance();
+    this.#write();
+  }
+
+  nodeOn({ name }: Host): PostgresNode {
+    return this.nodes.find(({ host }) => host.name === name) as PostgresNode;
+  }
+
+  primaries(): readonly Server[] {
+    return this.nodes.flatMap(({ server }) => (server?.isWritable() === true ? [server] : []));
+  }
+
+  nextSerial(): number {
+    this.#serial += 1;
+    return this.#serial;
+  }
+
+  onPrimary({ server, host }: PostgresNode): void {
+    // A restore runs without clients.
+    if (server === undefined || server.settings['listen_addresses'] === '') return;
+    // The cluster cannot prevent a second primary that an administrator starts.
+    if (!server.isByHand) host.services.setPromoted(this.resource, true);
+    this.ledger.checkPrimary(server);
+    this.ledger.checkTimeline(server);
+  }
+
+  onCommit(node: PostgresNode, record: WalRecord): void {
+    this.ledger.onCommit(node, record);
+  }
+
+  onOverwrite(node: PostgresNode, source: Data): void {
+    this.ledger.onOverwrite(node, source);
+  }
+
+  /** Runs the command with which the node's agent offers to end an outage, if it has printed one. */
+  followAdvice({ host }: PostgresNode): boolean {
+    const { reason = '', warnings = [] } = this.#agents.get(host.name)?.lastMonitor ?? {};
+    const texts = [reason, ...warnings.map(({ message }) => message)];
+    const [, line, name] = texts.map((text) => ADVICE.exec(text)).find(Boolean) ?? [];
+    if (line === undefined || name === undefined) return false;
+    this.ledger.forgive('an administrator has chosen a copy');
+    this.world.log('operator', `runs ${line}`);
+    this.nodeOn(this.world.host(name)).cibadmin.execute(line.split(' '), () => true, Boolean);
+    return true;
+  }
+
+  repair(): void {
+    this.isRepaired = true;
+    for (const node of this.nodes) {
+      node.disk = undefined;
+      node.isMisconfigured = false;
+      if (node.server !== undefined) node.server.obstacle = undefined;
+      if (node.server?.trouble !== 'stalled' && node.server) node.server.trouble = undefined;
+    }
+  }
+
+  /** Returns what keeps the database from accepting commits or from failing over, or undefined if nothing does. */
+  findProblem(): string | undefined {
+    const [primary, second] = this.primaries();
+    if (primary === undefined || second !== undefined) return 'there is not exactly one primary';
+    if (this.world.now() - this.ledger.lastCommitAtMs() > LAST_COMMIT_MS_MAX)
+      return 'commits are blocked';
+    const states = recordedStates(primary.node.host.disk.read().root, this.resource);
+    for (const { host, server } of this.nodes) {
+      if (server !== primary && server?.receiver?.sender !== primary)
+        return `${host.name} does not replicate`;
+      if (states.get(host.name) !== 'complete') return `${host.name} is not recorded as complete`;
+      const own = host.daemon?.node.controller.replica.nodes.get(host.name)?.transientAttributes;
+      if (!(Number(own?.[`master-${this.resource}`]) > 0))
+        return `${host.name} has no promotion score`;
+    }
+    this.ledger.checkPrimary(primary);
+    return undefined;
+  }
+
+  #installData(): void {
+    const { origin } = this.design;
+    if (origin === 'created') return;
+    const create = (isUsed: boolean): Data => {
+      const data = createData(String(this.nextSerial()), this.nextSerial());
+      for (const kind of isUsed ? (['commit', 'checkpoint'] as const) : []) {
+        const last = lastRecord(data);
+        const place = { index: last.index + 1, start: last.end, end: 2 * last.end - last.start };
+        data.wal.push({ ...last, ...place, kind, serial: this.nextSerial() });
+      }
+      return data;
+    };
+    const original = create(true);
+    const other = {
+      'one-copy': () => undefined,
+      'cold-copies': () => copyData(original),
+      'blank-peers': () => create(false),
+      'other-databases': () => create(true),
+    }[origin];
+    const owner = this.#random.below(this.nodes.length);
+    for (const [index, node] of this.nodes.entries())
+      node.install(index === owner ? original : other(), { 'postmaster.opts': '"postgres"' });
+    if (origin === 'other-databases') this.ledger.forgive('the nodes have different databases');
+  }
+
+  #advance(): void {
+    for (const node of this.nodes) {
+      const { server } = node;
+      if (server === undefined) continue;
+      advanceStreams(server);
+      server.advance();
+      this.subscriber?.advance(server);
+      if (server.isWritable()) this.ledger.checkRecord(node);
+    }
+    this.world.queue.after(between(this.#random, 20, 150), this.#advance.bind(this));
+  }
+
+  /** The client commits on every server that lets it. */
+  #write(): void {
+    const { world } = this;
+    const primaries = this.primaries().filter(
+      ({ settings }) => settings['listen_addresses'] !== '',
+    );
+    for (const server of primaries) server.commit();
+    if (primaries.length > 0) this.#servedAtMs = world.now();
+    if (world.now() - this.#servedAtMs > PATIENCE_MS && this.ledger.mayLose()) {
+      this.#servedAtMs = world.now();
+      this.nodes.some((node) => this.followAdvice(node));
+    }
+    world.queue.after(drawFrom(this.#random, [20, 200], [200, 1200]), this.#write.bind(this));
+  }
+}

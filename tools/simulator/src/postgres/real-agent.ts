@@ -1,0 +1,156 @@
+/** Runs the real ocf:holdfast:postgres on a simulated host, with simulated servers and the product's cluster commands. */
+import type { AgentContext, HostSystem, Performed } from '@holdfast/agent';
+import { OCF, ok } from '@holdfast/base';
+import { type AgentRun, drawFrom } from '@holdfast/world';
+import { CLUSTER_COMMANDS } from '../agents/cibadmin.ts';
+import { basicContext, type Command, performWithFault } from '../agents/context.ts';
+import { AgentPromise, drainAgents, loadAgent, type Perform } from '../agents/realm.ts';
+import { DATA } from './data.ts';
+import { launchJob } from './jobs.ts';
+import { addressOf, type PostgresNode } from './node.ts';
+import { runProgram } from './programs.ts';
+import { systemCalls } from './system-calls.ts';
+
+const AGENT_PID = 1;
+const RUNUSER_WORDS = 4;
+
+/** The agent on one node. It is a plugin, so each daemon has an instance of its own. */
+export class RealAgent {
+  /** The result of the last recurring monitor. */
+  lastMonitor: Performed | undefined;
+  readonly #node: PostgresNode;
+  readonly #running = new Map<AgentRun, AbortController>();
+  #perform: Perform | undefined;
+
+  constructor(node: PostgresNode) {
+    this.#node = node;
+    node.site.world.on('daemon-started', (event) => {
+      if (event.node !== node.host.name) return;
+      this.#perform = undefined;
+      this.lastMonitor = undefined;
+    });
+  }
+
+  run(run: AgentRun): void {
+    const node = this.#node;
+    const { resource, task, intervalMs } = run.op;
+    const addresses = node.site.nodes.map(({ host }, index) => `${host.name}:${addressOf(index)}`);
+    const parameters = { ...run.op.parameters, pgdata: DATA, addresses: addresses.join(' ') };
+    const cancellation = new AbortController();
+    this.#running.set(run, cancellation);
+    const perform = (done: (result: Performed) => void): void => {
+      this.#perform ??= loadAgent('@holdfast/postgres', systemCalls(node, this.#resume.bind(this)));
+      this.#perform(
+        done,
+        { resource, task, parameters },
+        contextOf(run, node, cancellation.signal),
+      );
+    };
+    performWithFault(run, perform, (result) => {
+      this.#running.delete(run);
+      if (intervalMs > 0) this.lastMonitor = result;
+      if (result.code === OCF.error) node.host.log(`postgres agent: ${result.reason}`);
+      updateService(run, node, result.code);
+      return { restartParameters: [] };
+    });
+  }
+
+  /** These waits outlast their operation, which must first learn that it was canceled. */
+  #resume(waitMs: number, act: () => void): void {
+    this.#node.host.later(waitMs, () => {
+      for (const [run, cancellation] of this.#running)
+        if (!run.isAlive() && this.#running.delete(run)) cancellation.abort();
+      act();
+      drainAgents();
+    });
+  }
+}
+
+/** An instance may run without a server, for example while it waits for a copy. */
+function updateService({ services, op }: AgentRun, node: PostgresNode, code: number): void {
+  const { resource, task } = op;
+  const running: readonly number[] = [OCF.ok, OCF.promoted, OCF.degraded, OCF.promotedDegraded];
+  if (task === 'stop' ? code === OCF.ok : code === OCF.notRunning) {
+    if (node.server === undefined) services.deactivate(resource);
+    else if (task === 'stop')
+      node.site.world.report('stop', `PostgreSQL still runs on ${node.host.name} after its stop`);
+  } else if (task === 'start' || task === 'monitor') {
+    if (running.includes(code)) services.activate(resource, true);
+    const service = services.get(resource);
+    if (service !== undefined) service.isHealthy = running.includes(code);
+  }
+}
+
+function contextOf(run: AgentRun, node: PostgresNode, signal: AbortSignal): AgentContext {
+  const { files, processes } = node;
+  return {
+    ...basicContext(run, 'postgres', execute.bind(undefined, node)),
+    signal,
+    system: systemOf(node),
+    files: {
+      read: (path) => AgentPromise.resolve(node.read(path)),
+      write: (path, text) => AgentPromise.resolve(void files.set(path, text)),
+      remove: (path) => AgentPromise.resolve(void files.delete(path)),
+    },
+    launch: (words) =>
+      AgentPromise.resolve(ok(words[0] === 'setsid' ? launchJob(node, words) : checkpoint(node))),
+    processes: {
+      info: (pid) =>
+        AgentPromise.resolve(
+          processes.has(pid) ? { pid, startTime: '1', isZombie: false } : undefined,
+        ),
+      signal: (pid, name) => {
+        const process = processes.get(Math.abs(pid));
+        process?.onSignal(name);
+        return AgentPromise.resolve(process !== undefined);
+      },
+    },
+  };
+}
+
+/** Runs the CHECKPOINT that the agent starts in the background. Returns the PID of its psql. */
+function checkpoint(node: PostgresNode): number {
+  const { server } = node;
+  if (server !== undefined) server.isCheckpointing = true;
+  server?.later(drawFrom(node.random, [5, 200], [5, 200], [200, 6000]), () => {
+    server.isCheckpointing = false;
+    server.checkpoint();
+  });
+  return node.newPid();
+}
+
+/** The command starts in an event of its own, so that the agent cannot catch a violated invariant. */
+function execute(node: PostgresNode, { words, isWanted, exit }: Command): void {
+  const [program = ''] = words;
+  node.host.later(0, () => {
+    if (CLUSTER_COMMANDS.includes(program)) {
+      node.cibadmin.execute(words, isWanted, exit);
+      return;
+    }
+    const printed = runProgram(node, program === 'runuser' ? words.slice(RUNUSER_WORDS) : words);
+    if (printed !== undefined) exit(printed);
+  });
+}
+
+function systemOf(node: PostgresNode): HostSystem {
+  return {
+    pid: AGENT_PID,
+    read: (path) => readProc(node, path),
+    list: () => [AGENT_PID, ...node.processes.keys()].map(String),
+    readLink: () => undefined,
+    realPath: (path) => AgentPromise.resolve(path),
+    stat: () => AgentPromise.resolve(undefined),
+  };
+}
+
+function readProc({ processes, host, server }: PostgresNode, path: string): string | undefined {
+  if (path.endsWith('/boot_id')) return host.bootId();
+  // An overloaded postmaster keeps creating and reaping backends.
+  if (path.endsWith('/children')) return server?.trouble === 'overloaded' ? `${host.now()}` : '';
+  const pid = Number(path.split('/')[2]);
+  const process = pid === AGENT_PID ? { name: 'holdfastd', words: [] } : processes.get(pid);
+  if (process === undefined) return undefined;
+  return path.endsWith('/cmdline')
+    ? process.words.join('\0')
+    : `${pid} (${process.name}) S ${'0 '.repeat(18)}1`;
+}

@@ -1,0 +1,141 @@
+/** Replaces the modules through which the agent reaches the operating system without its context. */
+import { constants } from 'node:fs';
+import { fail, ok, type Result } from '@holdfast/base';
+import { between } from '@holdfast/world';
+import { AgentPromise, type Substitutes } from '../agents/realm.ts';
+import { DATA, formatControlData, MEGABYTE, RECORD_BYTES } from './data.ts';
+import type { PostgresNode } from './node.ts';
+import { answerSql } from './sql.ts';
+
+/** Calls `act` after the time, and lets the agent continue. */
+export type Resume = (waitMs: number, act: () => void) => void;
+
+type SessionError = { readonly kind: 'timeout' | 'error'; readonly message: string };
+
+const DISK_MEGABYTES = 1024;
+const FREE_MEGABYTES = { low: 40, full: 0, 'read-only': 500, hung: 500 };
+const WRITE_ERRORS: Readonly<Record<string, string>> = { full: 'ENOSPC', 'read-only': 'EROFS' };
+const HUNG_POLL_MS = 500;
+
+export function systemCalls(node: PostgresNode, resume: Resume): Substitutes {
+  const write = writer(node, resume);
+  return {
+    'node:fs': { existsSync: () => true, readdirSync: () => [String(node.site.design.version)] },
+    'node:fs/promises': fileCalls(node, write),
+    '@holdfast/base/replace-file': {
+      replaceFile: (path: string, text: string) => write(() => node.files.set(path, text)),
+      flushDirectory: () => AgentPromise.resolve(),
+    },
+    'node:timers/promises': {
+      setTimeout: (ms: number, _: unknown, { signal }: { readonly signal?: AbortSignal }) =>
+        new AgentPromise<void>((resolve) => {
+          resume(ms, () => {
+            if (signal?.aborted !== true) resolve();
+          });
+        }),
+    },
+    'node:net': { createConnection: () => connection(node, resume) },
+    '/server/session.js': { PsqlSession: sessionClass(node, resume) },
+  };
+}
+
+function failure(code: string): Promise<never> {
+  return AgentPromise.reject(Object.assign(new Error(code), { code }));
+}
+
+type Write = <Value>(change: () => Value) => Promise<Value>;
+
+/** A durable write takes time, during which the power may fail. */
+function writer(node: PostgresNode, resume: Resume): Write {
+  return (change) =>
+    new AgentPromise((resolve) => {
+      const attempt = (): void => {
+        const code = WRITE_ERRORS[node.disk ?? ''];
+        if (node.disk === 'hung') resume(HUNG_POLL_MS, attempt);
+        else resolve(code === undefined ? change() : failure(code));
+      };
+      resume(between(node.random, 1, 20), attempt);
+    });
+}
+
+function fileCalls(node: PostgresNode, write: Write): Readonly<Record<string, unknown>> {
+  const { files } = node;
+  const found = <Value>(value: Value | undefined): Promise<Value> =>
+    value === undefined ? failure('ENOENT') : AgentPromise.resolve(value);
+  const done = (): Promise<void> => AgentPromise.resolve();
+  const read = (word: Uint32Array): Promise<Uint32Array> => found(word.fill(RECORD_BYTES));
+  const file = { read, chown: done, close: done, write: done };
+  const control = (): string | undefined =>
+    node.data && `${formatControlData(node.data, false)}${node.data.starts}`;
+  return {
+    constants,
+    readFile: (path: string) => found(path.endsWith('/pg_control') ? control() : files.get(path)),
+    // The directory of every process is the data directory.
+    stat: () => found({ uid: 1, gid: 1, dev: 1, ino: 1, size: 0 }),
+    realpath: found,
+    readlink: () => failure('EINVAL'),
+    readdir: (path: string) => found(path === `${DATA}.saved` ? [...node.saved.keys()] : []),
+    statfs: () => {
+      const bavail = node.disk === undefined ? DISK_MEGABYTES / 2 : FREE_MEGABYTES[node.disk];
+      return found({ bsize: MEGABYTE, blocks: DISK_MEGABYTES, bavail });
+    },
+    rm: (path: string) => write(() => files.delete(path)),
+    open: (path: string, flags?: string | number) =>
+      flags === undefined
+        ? found(file)
+        : write(() => {
+            if (flags === 'wx') files.set(path, '');
+            return file;
+          }),
+  };
+}
+
+/** A connection to the postmaster, which responds with one byte unless it is hung or overloaded. */
+function connection(node: PostgresNode, resume: Resume): object {
+  const listeners = new Map<string, (value?: Buffer) => void>();
+  const socket = {
+    on: (event: string, listener: () => void) => {
+      listeners.set(event, listener);
+      return socket;
+    },
+    write: () => {
+      resume(1, () => {
+        const { server } = node;
+        if (server === undefined) listeners.get('close')?.();
+        else if (server.trouble !== 'hung' && server.trouble !== 'overloaded')
+          listeners.get('data')?.(Buffer.from('N'));
+      });
+    },
+    destroy: () => undefined,
+  };
+  return socket;
+}
+
+function sessionClass(node: PostgresNode, resume: Resume): unknown {
+  return class {
+    readonly #server = node.server;
+    isIdle = true;
+
+    query(sql: string, timeoutMs: number): Promise<Result<string, SessionError>> {
+      return new AgentPromise((resolve) => {
+        const server = this.#server;
+        const end = (kind: SessionError['kind'], message: string): void => {
+          this.close();
+          resolve(fail({ kind, message }));
+        };
+        resume(between(node.random, 1, 30), () => {
+          if (server?.isAlive() !== true || server.status !== 'ready')
+            end('error', 'the connection was closed');
+          else if (server.trouble === 'no-connections') end('error', 'too many clients');
+          else if (server.trouble === 'hung')
+            resume(timeoutMs, end.bind(undefined, 'timeout', 'no response'));
+          else resolve(ok(answerSql(server, sql)));
+        });
+      });
+    }
+
+    close(): void {
+      this.isIdle = false;
+    }
+  };
+}

@@ -6,7 +6,10 @@ import { type ClusterDesign, nodeNames, type ResourceDesign } from '../scenario/
 
 const MODES: readonly PostgresDesign['parameters'][] = [
   ...[{}, {}, {}, {}, {}, { synchronous_strict: 'true' }],
-  ...[{ synchronous: 'false' }, { synchronous: 'false', max_lag_time: '8s' }],
+  ...[
+    { synchronous: 'false', max_lag_time: '8s', max_lag: '4' },
+    { synchronous: 'false', max_lag_time: '8s' },
+  ],
 ];
 
 /** Returns the database, and the address of its clients. */

@@ -1,23 +1,36 @@
 /** Draws clusters whose data is replicated by a real agent, under the general faults and those of their storage. */
 import type { Prng } from '@holdfast/base';
-import { between, pick, randomStream } from '@holdfast/world';
+import { between, drawFrom, pick, randomStream } from '@holdfast/world';
 import { clusterWiring } from '../cluster/fencing.ts';
-import type { ClusterDesign, Scenario } from '../scenario/scenario.ts';
+import type { ClusterDesign, Scenario, Step } from '../scenario/scenario.ts';
+import { stepKind } from '../steps/kinds.ts';
 import { POSTGRES_ACTIONS, POSTGRES_FAULTS } from '../steps/postgres-steps.ts';
+import type { Drawing } from '../steps/step-kind.ts';
 import { VOLUME_FAULTS } from '../steps/volume-faults.ts';
 import { drawCluster } from './cluster.ts';
 import { drawPostgresResources } from './postgres.ts';
-import { drawSteps } from './steps.ts';
-import { drawLiveMigration, withDiskFaults } from './volume.ts';
+import { drawStep, drawSteps } from './steps.ts';
+import { drawDiskFaults, drawLiveMigration, withDiskFaults } from './volume.ts';
 
 type Drawn = Omit<Scenario, 'seed' | 'level'>;
 
 /** A real agent makes a seed several times as expensive. */
 const DATA_ONE_IN = 8;
 
+const STORAGE_KINDS = Object.keys({ ...POSTGRES_FAULTS, ...POSTGRES_ACTIONS, ...VOLUME_FAULTS });
+const OUTAGES = [
+  'unplug',
+  'unplug',
+  'blackout',
+  'blackout',
+  'swap-power',
+  'standby',
+  'stop-resource',
+];
+
 /** The kinds that make copies fall behind, diverge or change their roles. */
 const DATA_KINDS: ReadonlySet<string> = new Set([
-  ...Object.keys({ ...POSTGRES_FAULTS, ...POSTGRES_ACTIONS, ...VOLUME_FAULTS }),
+  ...STORAGE_KINDS,
   ...['unplug', 'panic', 'blackout', 'swap-power', 'split', 'crash-daemon', 'agent-fails'],
   ...['standby', 'ban', 'move', 'stop-daemon', 'maintenance', 'unblock', 'stop-resource'],
 ]);
@@ -26,8 +39,8 @@ const DATA_KINDS: ReadonlySet<string> = new Set([
 export function drawReplicatedData(seed: number): Drawn | undefined {
   const random = randomStream(seed, 'replicated-data');
   if (!random.chance(1, DATA_ONE_IN)) return undefined;
-  if (random.chance(1, 12)) return drawLiveMigration(random);
-  return random.chance(1, 2) ? drawPostgres(random, undefined) : drawVolume(random);
+  if (random.chance(1, 6)) return pick(random, [drawLiveMigration, drawDiskFaults])(random);
+  return random.chance(3, 5) ? drawPostgres(random, undefined) : drawVolume(random);
 }
 
 export function drawPostgres(random: Prng, nodes: number | undefined): Drawn {
@@ -68,5 +81,31 @@ function withSteps(random: Prng, cluster: ClusterDesign): Drawn {
     isAllowed: (kind) => !isFocused || DATA_KINDS.has(kind),
     isAdministration: random.chance(1, 4),
   }).map((step) => ({ ...step, atMs: stretch * step.atMs }));
-  return { cluster, lengthMs, steps: steps.filter(({ atMs }) => atMs < lengthMs) };
+  const all = [...(random.chance(2, 3) ? steps : []), ...drawIncidents(drawing, lengthMs)];
+  const ordered = all.filter(({ atMs }) => atMs < lengthMs).sort((a, b) => a.atMs - b.atMs);
+  return { cluster, lengthMs, steps: ordered };
+}
+
+/**
+ * Stale data does harm only if the current copy then disappears. Each incident is therefore a step of the storage,
+ * usually followed by a long outage, during which an administrator may override quorum.
+ */
+function drawIncidents(drawing: Drawing, lengthMs: number): readonly Step[] {
+  const { random, cluster } = drawing;
+  const suits = (kind: string): boolean => stepKind(kind).suits?.(cluster) !== false;
+  const kinds = STORAGE_KINDS.filter(suits);
+  const steps: Step[] = [];
+  for (let atMs = between(random, 0, 25_000); atMs < lengthMs;) {
+    const kind = pick(random, ['cut-replication', pick(random, kinds), pick(random, kinds)]);
+    steps.push(drawStep(drawing, kind, atMs, '@owner'));
+    atMs += drawFrom(random, [0, 3000], [3000, 25_000]);
+    if (random.chance(1, 3)) continue;
+    const forMs = between(random, 10_000, 45_000);
+    const outage = { ...drawStep(drawing, pick(random, OUTAGES), atMs, '@owner'), forMs };
+    steps.push(outage);
+    if (outage.kind === 'blackout' && suits('unblock') && random.chance(1, 4))
+      steps.push({ ...drawStep(drawing, 'unblock', atMs + 8000, '@owner'), node: '@dc' });
+    atMs += forMs + drawFrom(random, [0, 10_000], [10_000, 30_000]);
+  }
+  return steps;
 }

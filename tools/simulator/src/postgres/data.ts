@@ -45,6 +45,16 @@ export function createData(system: string, serial: number): Data {
   return { system, wal, slots: new Map(), state: 'shut down', oldest: SEGMENT_BYTES, starts: 0 };
 }
 
+/** Adds a commit and a clean shutdown, as a server outside the cluster would. */
+export function withCommit(data: Data, nextSerial: () => number): Data {
+  for (const kind of ['commit', 'checkpoint'] as const) {
+    const last = lastRecord(data);
+    const place = { index: last.index + 1, start: last.end, end: last.end + RECORD_BYTES };
+    data.wal.push({ ...last, ...place, kind, serial: nextSerial() });
+  }
+  return data;
+}
+
 /** No copy contains replication slots. */
 export function copyData(data: Data): Data {
   return { ...data, wal: [...data.wal], slots: new Map() };

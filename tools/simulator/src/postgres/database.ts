@@ -1,9 +1,9 @@
 /** A replicated PostgreSQL database on all hosts, with its client and its administrator. */
-import type { Prng } from '@holdfast/base';
+import { OCF, type Prng } from '@holdfast/base';
 import { between, drawFrom, type Host, type World } from '@holdfast/world';
 import type { PostgresDesign } from '../scenario/postgres.ts';
 import type { Stage } from '../steps/step-kind.ts';
-import { copyData, createData, type Data, lastRecord, type WalRecord } from './data.ts';
+import { copyData, createData, type Data, type WalRecord, withCommit } from './data.ts';
 import { Ledger, recordedStates } from './ledger.ts';
 import { PostgresNode, type Site } from './node.ts';
 import { RealAgent } from './real-agent.ts';
@@ -11,9 +11,11 @@ import type { Server } from './server.ts';
 import { advanceStreams } from './streams.ts';
 import { Subscriber } from './subscriber.ts';
 
-/** How long the administrator leaves the database without a primary before following the agent's advice. */
+/** How long the administrator tolerates an outage, or after the repair any problem, before following the agent's advice. */
 const PATIENCE_MS = 45_000;
 const LAST_COMMIT_MS_MAX = 3000;
+/** The warnings of a monitor that has not updated the record. */
+const UNTENDED = ['record-failed', 'cluster', 'cannot-query', 'monitor-unknown'];
 const ADVICE = /(?:accept the loss.*|replaced): (crm_attribute --node (\S+) .*)$/;
 
 const databases = new WeakMap<World, Database>();
@@ -54,6 +56,12 @@ export class Database implements Site {
     world.agentModels.set(resource, (run) => {
       this.ledger.onParameters(run.op.parameters);
       this.#agents.get(run.machine.name)?.run(run);
+    });
+    world.on('operation-ended', ({ node, op, rc }) => {
+      const { warnings = [] } = this.#agents.get(node)?.lastMonitor ?? {};
+      const hasTended = warnings.every(({ code }) => !UNTENDED.includes(code));
+      if (op.resource === resource && op.intervalMs > 0 && rc === OCF.promoted && hasTended)
+        this.ledger.checkLag(this.nodeOn(world.host(node)), op.parameters);
     });
     this.#installData();
     this.#advance();
@@ -134,26 +142,21 @@ export class Database implements Site {
   #installData(): void {
     const { origin } = this.design;
     if (origin === 'created') return;
-    const create = (isUsed: boolean): Data => {
-      const data = createData(String(this.nextSerial()), this.nextSerial());
-      for (const kind of isUsed ? (['commit', 'checkpoint'] as const) : []) {
-        const last = lastRecord(data);
-        const place = { index: last.index + 1, start: last.end, end: 2 * last.end - last.start };
-        data.wal.push({ ...last, ...place, kind, serial: this.nextSerial() });
-      }
-      return data;
-    };
-    const original = create(true);
+    const blank = (): Data => createData(String(this.nextSerial()), this.nextSerial());
+    const used = (data: Data): Data => withCommit(data, this.nextSerial.bind(this));
+    const original = used(blank());
     const other = {
       'one-copy': () => undefined,
       'cold-copies': () => copyData(original),
-      'blank-peers': () => create(false),
-      'other-databases': () => create(true),
+      'blank-peers': blank,
+      'other-databases': () => used(blank()),
+      'diverged-clones': () => used(copyData(original)),
     }[origin];
     const owner = this.#random.below(this.nodes.length);
     for (const [index, node] of this.nodes.entries())
       node.install(index === owner ? original : other(), { 'postmaster.opts': '"postgres"' });
-    if (origin === 'other-databases') this.ledger.forgive('the nodes have different databases');
+    if (origin === 'other-databases' || origin === 'diverged-clones')
+      this.ledger.forgive('the nodes have different databases');
   }
 
   #advance(): void {
@@ -175,11 +178,14 @@ export class Database implements Site {
       ({ settings }) => settings['listen_addresses'] !== '',
     );
     for (const server of primaries) server.commit();
-    if (primaries.length > 0) this.#servedAtMs = world.now();
+    const isAcceptable = this.isRepaired ? this.findProblem() === undefined : primaries.length > 0;
+    if (isAcceptable) this.#servedAtMs = world.now();
     if (world.now() - this.#servedAtMs > PATIENCE_MS && this.ledger.mayLose()) {
       this.#servedAtMs = world.now();
       this.nodes.some((node) => this.followAdvice(node));
     }
-    world.queue.after(drawFrom(this.#random, [20, 200], [200, 1200]), this.#write.bind(this));
+    const isIdle = this.#random.chance(1, 40);
+    const waitMs = drawFrom(this.#random, [20, 200], isIdle ? [3000, 15_000] : [200, 1200]);
+    world.queue.after(waitMs, this.#write.bind(this));
   }
 }

@@ -4,6 +4,7 @@
  * - `writes-lost`: with synchronous replication, every new primary has all of them, and a subscriber is not ahead of it.
  * - `false-record`: a node that lacks such a commit is outdated in the primary's record, and in its own unless it has
  *   been down. The primary's mark does not cover it. In strict mode, a second server has every commit.
+ *   With asynchronous replication, a node that is recorded as complete lacks no old commit.
  * - `writes-discarded`: the agent never overwrites the last copy of one, in any mode.
  * - `timeline-reused`: a promotion takes no timeline that is in the WAL archive.
  */
@@ -14,6 +15,8 @@ import type { PostgresNode, Site } from './node.ts';
 import type { Server } from './server.ts';
 
 type Commit = { readonly record: WalRecord; readonly node: string; readonly atMs: number };
+
+const LAG_MARGIN_MS = 25_000;
 
 export class Ledger {
   readonly #site: Site;
@@ -97,6 +100,21 @@ export class Ledger {
           this.#report('false-record', `${name} is recorded as complete, but lacks commits`);
       }
     }
+  }
+
+  /** Checks the record after a monitor of an asynchronous primary. */
+  checkLag({ host, data }: PostgresNode, parameters: Readonly<Record<string, string>>): void {
+    const root = host.disk.read().root;
+    if (this.#mode !== 'asynchronous' || this.mayLose() || !this.#isComplete(root, host.name))
+      return;
+    // The agent first has to notice a commit, and then to see that it is overdue.
+    const limitMs = 1000 * Number.parseInt(parameters['max_lag_time'] ?? '30') + LAG_MARGIN_MS;
+    const due = this.#commits.findLast(
+      ({ record, atMs }) => atMs < this.#site.world.now() - limitMs && hasRecord(data, record),
+    );
+    for (const node of due === undefined ? [] : this.#site.nodes)
+      if (due && !hasRecord(node.data, due.record) && this.#isComplete(root, node.host.name))
+        this.#report('false-record', `${node.host.name} is complete, but lags beyond the limit`);
   }
 
   checkPrimary(server: Server): void {

@@ -7,6 +7,7 @@ export const POSTGRES_ORIGINS = [
   'cold-copies',
   'blank-peers',
   'other-databases',
+  'diverged-clones',
 ] as const;
 
 export type PostgresDesign = {

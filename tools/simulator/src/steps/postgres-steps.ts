@@ -1,6 +1,13 @@
 /** Faults of PostgreSQL servers, and what their administrator does. */
 import { between, pick } from '@holdfast/world';
-import { copyData, DATA, lastCheckpoint, MEGABYTE } from '../postgres/data.ts';
+import {
+  copyData,
+  createData,
+  DATA,
+  lastCheckpoint,
+  MEGABYTE,
+  withCommit,
+} from '../postgres/data.ts';
 import { type Database, databaseOf } from '../postgres/database.ts';
 import { DISK_CONDITIONS, type PostgresNode } from '../postgres/node.ts';
 import { Server, SERVER_TROUBLES } from '../postgres/server.ts';
@@ -45,7 +52,9 @@ function drawOneOf(values: readonly string[], duration = drawDuration): Pick<Ste
   return { draw: (drawing) => ({ ...duration(drawing), value: pick(drawing.random, values) }) };
 }
 
-function troubleServer({ node: { server }, step, afterward }: Target): void {
+function troubleServer(target: Target): void {
+  const { node, step, afterward } = target;
+  const server = step.value === 'stalled' ? standbyOf(target) : node.server;
   if (server === undefined) return;
   server.trouble = SERVER_TROUBLES.find((each) => each === step.value);
   // Only a restart ends a stall.
@@ -53,8 +62,10 @@ function troubleServer({ node: { server }, step, afterward }: Target): void {
   else afterward(() => (server.trouble = undefined));
 }
 
-function blockReplay({ node: { server }, step, afterward }: Target): void {
-  if (server?.isStandby !== true) return;
+function blockReplay(target: Target): void {
+  const { step, afterward } = target;
+  const server = standbyOf(target);
+  if (server === undefined) return;
   server.obstacle = step.value === 'paused' ? 'paused' : 'conflict';
   afterward(() => (server.obstacle = undefined));
 }
@@ -126,28 +137,39 @@ function restoreData({ node, database, step }: Target): void {
   database.ledger.forgive('an administrator has restored older data');
   database.ledger.onRemoval();
   const adoption = `crm_attribute --node ${node.host.name} --name postgres-${database.resource}-adopt --update true`;
-  if (step.value === 'backup') node.cibadmin.execute(adoption.split(' '), () => true, Boolean);
+  if (step.value === 'backup' && node.random.chance(1, 2))
+    node.cibadmin.execute(adoption.split(' '), () => true, Boolean);
 }
 
-/** Starts the server with pg_ctl, so that it has none of the agent's settings. */
+function installOtherDatabase({ node, database }: Target): void {
+  const nextSerial = database.nextSerial.bind(database);
+  node.host.log('the data directory is replaced with another database');
+  node.install(withCommit(createData(String(nextSerial()), nextSerial()), nextSerial));
+  database.ledger.forgive('an administrator has installed another database');
+  database.ledger.onRemoval();
+}
+
+/** Starts the server with pg_ctl, so that it has none of the agent's settings, and perhaps as a primary. */
 function startByHand({ node, database }: Target): void {
   if (node.data === undefined || node.files.has(`${DATA}.incomplete`)) return;
   database.ledger.forgive('a server was started by hand');
+  if (node.random.chance(1, 3)) alterSystem(node, 'synchronous_commit', "'off'");
+  if (node.random.chance(1, 2)) node.files.delete(`${DATA}/standby.signal`);
   new Server(node, node.data, {}).isByHand = true;
 }
 
-function promoteByHand({ node: { server }, database }: Target): void {
-  if (server?.isStandby !== true) return;
+/** Returns the node's server if it is a standby, and otherwise any standby. */
+function standbyOf({ node, database }: Target): Server | undefined {
+  return [node, ...database.nodes].find(({ server }) => server?.isStandby)?.server;
+}
+
+function promoteByHand(target: Target): void {
+  const { database } = target;
+  const server = standbyOf(target);
+  if (server === undefined) return;
   database.ledger.forgive('a standby was promoted by hand');
   server.isByHand = true;
   server.promote();
-}
-
-function weakenCommits({ node, database }: Target): void {
-  if (node.server === undefined || 'synchronous_commit' in node.server.options) return;
-  database.ledger.forgive('synchronous_commit was turned off');
-  alterSystem(node, 'synchronous_commit', "'off'");
-  node.server.reload();
 }
 
 export const POSTGRES_FAULTS: StepKinds = {
@@ -180,10 +202,10 @@ export const POSTGRES_FAULTS: StepKinds = {
 export const POSTGRES_ACTIONS: StepKinds = {
   'replication-mode': databaseStep(8, changeMode, drawOneOf(MODES)),
   'raise-connections': databaseStep(3, ({ node }) => (node.maxConnections += 50)),
-  'weaken-commits': databaseStep(2, weakenCommits),
   'follow-advice': databaseStep(4, ({ database, node }) => database.followAdvice(node)),
   'remove-data': databaseStep(4, whileStopped(removeData)),
   'restore-data': databaseStep(4, whileStopped(restoreData), drawOneOf(['backup', 'snapshot'])),
+  'other-database': databaseStep(2, whileStopped(installOtherDatabase)),
   'start-by-hand': databaseStep(3, whileStopped(startByHand)),
   'promote-by-hand': databaseStep(2, promoteByHand),
 };

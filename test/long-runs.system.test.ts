@@ -62,9 +62,10 @@ void t.test(
     const steps = stepsOf('--all');
     t.same(
       names.filter((name) => !steps.some((line) => `${line} `.includes(` ${name} `))),
-      // The first is a recorder. A test file in test/acceptance runs each of the others.
+      // The first two are recorders. A test file in test/acceptance runs each of the others.
       [
         'accept -- drbd',
+        'accept -- drbd-handlers',
         'accept -- fencing',
         'accept -- runtime',
         'example:kine',

@@ -43,6 +43,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/volumes/recorder-main.js',
         'records real DRBD, as the reference for the simulated DRBD',
       ],
+      'drbd-handlers': [
+        'test/dist-test/acceptance/volumes/handler-recorder-main.js',
+        "records LINBIT's handlers on real DRBD, as the reference for their model",
+      ],
       'drbd-guide': [
         'test/dist-test/acceptance/volumes/guide-main.js',
         "the cluster from a DRBD guide, with LINBIT's agent on real DRBD",

@@ -9,14 +9,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, fail, monotonicNow, ok, type Result } from '@holdfast/base';
 import { type Client, connect, socketPath } from '@holdfast/ipc';
-import { type DrbdConfig, FENCE_PEER_EXIT } from '@holdfast/simulated-drbd';
+import {
+  type DrbdConfig,
+  FENCE_PEER_EXIT,
+  FENCE_PEER_FAILED,
+  findFencePeerRefusal,
+} from '@holdfast/simulated-drbd';
 import { constraintChange, findFenceConstraint, isConfirmedOff } from './constraint.ts';
 import { readDrbdNodeStatus } from './files.ts';
 
 const CALL_TIMEOUT_MS = 10_000;
 const RETRY_MS = 100;
 const HANDLER_TIMEOUT_MS = 90_000;
-const EXIT_FAILED = 1;
 
 export type HandlerContext = {
   readonly root: string;
@@ -60,7 +64,7 @@ export class Handlers {
       reason = result.fault;
       await sleep(RETRY_MS);
     }
-    return EXIT_FAILED;
+    return FENCE_PEER_FAILED;
   }
 
   async #withClient(attempt: Attempt): Promise<Result<number, string>> {
@@ -86,15 +90,17 @@ export class Handlers {
     const constraint = found.value;
     if (constraint === undefined) {
       log(`fence-peer failed: no clone in the cluster has drbd_resource=${config.resource}`);
-      return ok(EXIT_FAILED);
+      return ok(FENCE_PEER_FAILED);
     }
-    if (constraint.node !== undefined && constraint.node !== config.local.name) {
-      log(`fence-peer failed: ${constraint.id} allows only ${constraint.node} to be promoted`);
-      return ok(EXIT_FAILED);
-    }
-    // LINBIT's handler does the same, even if the peer has been fenced.
-    if (constraint.node === undefined && readDrbdNodeStatus(root)?.disk === 'Consistent')
-      return ok(FENCE_PEER_EXIT.unreachable);
+    const owner = constraint.node === config.local.name ? 'own' : 'peer';
+    const existing = constraint.node === undefined ? 'none' : owner;
+    const { disk = 'UpToDate' } = readDrbdNodeStatus(root) ?? {};
+    const refusal = findFencePeerRefusal({ disk, constraint: existing });
+    if (existing === 'peer')
+      log(
+        `fence-peer failed: ${constraint.id} allows only ${constraint.node ?? ''} to be promoted`,
+      );
+    if (refusal !== undefined) return ok(refusal);
     const change = constraintChange(constraint, config.local.name);
     const receipt = await client.call('cib.change', { ...change, words: 'simulated-fence-peer' });
     if (!receipt.ok) return fail(receipt.fault.message);

@@ -12,6 +12,7 @@ import {
   type PendingCommand,
   sendPacket,
   setDisk,
+  setPeerDisk,
   type Step,
   updateMetadata,
 } from './state.ts';
@@ -60,6 +61,8 @@ function promoteAlone(step: Step, pending: PendingCommand): CommandResult | unde
   if (state.disk === 'Inconsistent' || state.disk === 'Outdated') {
     if (!command.hasOption) return refusal(state.config, command, 'no-current-data');
     forceUpToDate(step);
+    // DRBD then takes the peer for outdated, without calling the handler.
+    if (state.peerDisk === 'DUnknown') setPeerDisk(state, 'Outdated');
   }
   if (needsFencing(state) && !pending.hasCalledHandler) {
     pending.hasCalledHandler = true;

@@ -84,7 +84,7 @@ export class Handlers {
    * otherwise fence this node and be promoted without ever seeing the constraint.
    */
   async #addConstraint(client: Client): Promise<Result<number, string>> {
-    const { root, config, log } = this.#context;
+    const { config, log } = this.#context;
     const found = await findFenceConstraint(client, config.resource);
     if (!found.ok) return found;
     const constraint = found.value;
@@ -92,14 +92,7 @@ export class Handlers {
       log(`fence-peer failed: no clone in the cluster has drbd_resource=${config.resource}`);
       return ok(FENCE_PEER_FAILED);
     }
-    const owner = constraint.node === config.local.name ? 'own' : 'peer';
-    const existing = constraint.node === undefined ? 'none' : owner;
-    const { disk = 'UpToDate' } = readDrbdNodeStatus(root) ?? {};
-    const refusal = findFencePeerRefusal({ disk, constraint: existing });
-    if (existing === 'peer')
-      log(
-        `fence-peer failed: ${constraint.id} allows only ${constraint.node ?? ''} to be promoted`,
-      );
+    const refusal = this.#findRefusal(constraint.id, constraint.node);
     if (refusal !== undefined) return ok(refusal);
     const change = constraintChange(constraint, config.local.name);
     const receipt = await client.call('cib.change', { ...change, words: 'simulated-fence-peer' });
@@ -109,6 +102,16 @@ export class Handlers {
     if (receipt.value.durable || (await isConfirmedOff(client, config.peer.name)))
       return ok(FENCE_PEER_EXIT.fenced);
     return fail(`${config.peer.name} is neither a member nor confirmed off`);
+  }
+
+  #findRefusal(id: string, allowed: string | undefined): number | undefined {
+    const { root, config, log } = this.#context;
+    const { disk = 'UpToDate' } = readDrbdNodeStatus(root) ?? {};
+    if (allowed === undefined) return findFencePeerRefusal({ disk, constraint: 'none' });
+    const constraint = allowed === config.local.name ? 'own' : 'peer';
+    if (constraint === 'peer')
+      log(`fence-peer failed: ${id} allows only ${allowed} to be promoted`);
+    return findFencePeerRefusal({ disk, constraint });
   }
 
   async #removeConstraint(client: Client): Promise<Result<number, string>> {

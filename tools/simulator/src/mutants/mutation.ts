@@ -51,6 +51,8 @@ const SCHEMA: JSONSchemaType<MutationEntry> = {
         'short-delays',
         'yielding',
         'disk-faults',
+        'postgres',
+        'volume',
         'live-migration',
         'advice',
       ],

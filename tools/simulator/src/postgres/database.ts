@@ -131,12 +131,15 @@ export class Database implements Site {
       if (server !== primary && server?.receiver?.sender !== primary)
         return `${host.name} does not replicate`;
       if (states.get(host.name) !== 'complete') return `${host.name} is not recorded as complete`;
-      const own = host.daemon?.node.controller.replica.nodes.get(host.name)?.transientAttributes;
-      if (!(Number(own?.[`master-${this.resource}`]) > 0))
-        return `${host.name} has no promotion score`;
+      if (!this.#hasScore(host)) return `${host.name} has no promotion score`;
     }
     this.ledger.checkPrimary(primary);
     return undefined;
+  }
+
+  #hasScore({ daemon, name }: Host): boolean {
+    const own = daemon?.node.controller.replica.nodes.get(name)?.transientAttributes;
+    return Number(own?.[`master-${this.resource}`]) > 0;
   }
 
   #installData(): void {

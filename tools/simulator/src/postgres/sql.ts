@@ -27,9 +27,9 @@ const STATEMENTS: readonly (readonly [RegExp, Answer])[] = [
   [/^IDENTIFY_SYSTEM$/, ({ data }) => data.system],
   [/^show (\w+)$/, ({ settings }, [, name = '']) => settings[name]],
   [/^.*select pg_reload_conf\(\)$/s, reload],
-  [/^select pg_promote/, (server) => void server.promote()],
-  [/^select pg_wal_replay_resume/, (server) => void removeObstacle(server, 'paused')],
-  [/pg_terminate_backend.*'client backend'/s, (server) => void removeObstacle(server, 'conflict')],
+  [/^select pg_promote/, promote],
+  [/^select pg_wal_replay_resume/, (server) => removeObstacle(server, 'paused')],
+  [/pg_terminate_backend.*'client backend'/s, (server) => removeObstacle(server, 'conflict')],
   [/pg_terminate_backend.*'slotsync worker'/, () => ''],
   [/^select pg_log_standby_snapshot/, (server) => void server.append('other')],
   [/pg_is_wal_replay_paused\(\)$/, ({ obstacle }) => flag(obstacle === 'paused')],
@@ -151,8 +151,14 @@ function reload(server: Server, [sql]: RegExpExecArray): string {
   return 't';
 }
 
-function removeObstacle(server: Server, obstacle: Server['obstacle']): void {
+function promote(server: Server): string {
+  server.promote();
+  return 't';
+}
+
+function removeObstacle(server: Server, obstacle: Server['obstacle']): string {
   if (server.obstacle === obstacle) server.obstacle = undefined;
+  return '';
 }
 
 function createSlots({ data }: Server, [, list = '']: RegExpExecArray): string {

@@ -55,12 +55,15 @@ function isReceiving(server: Server): boolean {
   return server.isStandby && server.status === 'ready' && server.isWorking();
 }
 
+function isWanted({ receiver, connection, slot }: Stream): boolean {
+  const { primary_conninfo: wanted, primary_slot_name: wantedSlot } = receiver.settings;
+  return receiver.isAlive() && receiver.isStandby && connection === wanted && slot === wantedSlot;
+}
+
 /** One end notices at once that the other has closed the connection, but only if the network carries that news. */
 function isBroken(stream: Stream, end: Server, now: number): boolean {
-  const { sender, receiver, connection, slot } = stream;
-  const { primary_conninfo: wanted, primary_slot_name: wantedSlot } = receiver.settings;
-  const isLeft =
-    !receiver.isAlive() || !receiver.isStandby || connection !== wanted || slot !== wantedSlot;
+  const { sender, receiver, connection } = stream;
+  const isLeft = !isWanted(stream);
   if (end === receiver && isLeft) return true;
   const isDropped =
     !sender.isAlive() || !sender.senders.has(stream) || receiver.receiver !== stream;

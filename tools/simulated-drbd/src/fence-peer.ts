@@ -4,7 +4,7 @@ import type { DiskState } from './types.ts';
 
 export type FencePeerFacts = {
   /** The state of the local disk when the handler starts. */
-  readonly disk: DiskState;
+  readonly disk: DiskState | 'Failed';
   /** The node that an existing constraint allows to be promoted. */
   readonly constraint: 'none' | 'own' | 'peer';
 };

@@ -5,9 +5,9 @@ import type { PostgresDesign } from '../scenario/postgres.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import { copyData, createData, type Data, type WalRecord, withCommit } from './data.ts';
 import { Ledger, recordedStates } from './ledger.ts';
-import { PostgresNode, type Site } from './node.ts';
+import { NodeOf } from './node.ts';
 import { RealAgent } from './real-agent.ts';
-import type { Server } from './server.ts';
+import type { PostgresNode, Site, Server } from './server.ts';
 import { advanceStreams } from './streams.ts';
 import { Subscriber } from './subscriber.ts';
 
@@ -49,7 +49,7 @@ export class Database implements Site {
     this.resource = resource;
     this.design = design;
     this.subscriber = design.hasSubscriber === true ? new Subscriber() : undefined;
-    this.nodes = world.hosts.map((host) => new PostgresNode(this, host));
+    this.nodes = world.hosts.map((host) => new NodeOf<Server>(this, host));
     this.ledger = new Ledger(this, waivers);
     this.#agents = new Map(this.nodes.map((node) => [node.host.name, new RealAgent(node)]));
     this.#random = world.random('postgres');

@@ -4,8 +4,7 @@
  */
 import { drawFrom, type Range } from '@holdfast/world';
 import { copyData, DATA, lastRecord } from './data.ts';
-import type { PostgresNode } from './node.ts';
-import { Server } from './server.ts';
+import { type PostgresNode, Server } from './server.ts';
 import { AGENT_FILE, alterSystem, type Settings } from './settings.ts';
 import { connectTo } from './streams.ts';
 

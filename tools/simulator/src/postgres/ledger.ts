@@ -11,8 +11,7 @@
 import { everyElement, type XmlElement } from '@holdfast/cib';
 import type { Waivers } from '../run/waivers.ts';
 import { DATA, type Data, hasRecord, lastRecord, type WalRecord } from './data.ts';
-import type { PostgresNode, Site } from './node.ts';
-import type { Server } from './server.ts';
+import type { PostgresNode, Site, Server } from './server.ts';
 
 type Commit = { readonly record: WalRecord; readonly node: string; readonly atMs: number };
 

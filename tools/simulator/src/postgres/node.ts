@@ -4,8 +4,6 @@ import type { Host, World } from '@holdfast/world';
 import { Cibadmin } from '../agents/cibadmin.ts';
 import type { PostgresDesign } from '../scenario/postgres.ts';
 import { DATA, type Data, historyText, type WalRecord } from './data.ts';
-import type { Server } from './server.ts';
-import type { Subscriber } from './subscriber.ts';
 
 export const DISK_CONDITIONS = ['low', 'full', 'read-only', 'hung'] as const;
 
@@ -16,19 +14,19 @@ export type Process = {
 };
 
 /** What all nodes of a database share. */
-export type Site = {
+export type SiteOf<Server> = {
   readonly world: World;
   readonly resource: string;
   readonly design: PostgresDesign;
-  readonly nodes: readonly PostgresNode[];
+  readonly nodes: readonly NodeOf<Server>[];
   /** The timelines in the WAL archive. */
   readonly archived: Set<number>;
-  readonly subscriber: Subscriber | undefined;
+  readonly subscriber: { isConnected: boolean; isAheadOf(server: Server): boolean } | undefined;
   readonly nextSerial: () => number;
-  readonly onPrimary: (node: PostgresNode) => void;
-  readonly onCommit: (node: PostgresNode, record: WalRecord) => void;
+  readonly onPrimary: (node: NodeOf<Server>) => void;
+  readonly onCommit: (node: NodeOf<Server>, record: WalRecord) => void;
   /** Called before a job overwrites the node's data with a copy of `source`. */
-  readonly onOverwrite: (node: PostgresNode, source: Data) => void;
+  readonly onOverwrite: (node: NodeOf<Server>, source: Data) => void;
 };
 
 /** Only `ssl = off` keeps the agent from generating a key, which is slow. */
@@ -38,8 +36,8 @@ const CONFIGURATION_FILES = {
 };
 const HISTORY_FILE = /^\/srv\/db\/pg_wal\/([0-9A-F]{8})\.history$/;
 
-export class PostgresNode {
-  readonly site: Site;
+export class NodeOf<Server> {
+  readonly site: SiteOf<Server>;
   readonly host: Host;
   readonly random: Prng;
   readonly cibadmin: Cibadmin;
@@ -56,7 +54,7 @@ export class PostgresNode {
   isMisconfigured = false;
   #lastPid = 100;
 
-  constructor(site: Site, host: Host) {
+  constructor(site: SiteOf<Server>, host: Host) {
     this.site = site;
     this.host = host;
     this.random = site.world.random(`postgres ${host.name}`);
@@ -112,7 +110,7 @@ export class PostgresNode {
   }
 
   /** Returns the node that has this address or connection string. */
-  peerAt(connection: string): PostgresNode | undefined {
+  peerAt(connection: string): NodeOf<Server> | undefined {
     const address = /\bhost=([\d.]+)/.exec(connection)?.[1];
     return this.site.nodes.find((_, index) => addressOf(index) === address);
   }

@@ -15,7 +15,7 @@ import {
   segmentNames,
   type WalRecord,
 } from './data.ts';
-import type { PostgresNode } from './node.ts';
+import type { PostgresNode } from './server.ts';
 import { readSettings } from './settings.ts';
 import { answerSql } from './sql.ts';
 import { canReach, connectTo } from './streams.ts';

@@ -7,7 +7,8 @@ import { basicContext, type Command, performWithFault } from '../agents/context.
 import { AgentPromise, drainAgents, loadAgent, type Perform } from '../agents/realm.ts';
 import { DATA } from './data.ts';
 import { launchJob } from './jobs.ts';
-import { addressOf, type PostgresNode } from './node.ts';
+import { addressOf } from './node.ts';
+import type { PostgresNode } from './server.ts';
 import { runProgram } from './programs.ts';
 import { systemCalls } from './system-calls.ts';
 

@@ -11,9 +11,26 @@ import {
   segmentStart,
   type WalRecord,
 } from './data.ts';
-import type { PostgresNode } from './node.ts';
+import type { NodeOf, SiteOf } from './node.ts';
 import { readSettings, readStandbyNames, type Settings } from './settings.ts';
-import type { Stream } from './streams.ts';
+
+export type PostgresNode = NodeOf<Server>;
+export type Site = SiteOf<Server>;
+
+export type Stream = {
+  readonly sender: Server;
+  readonly receiver: Server;
+  readonly name: string;
+  readonly pid: number;
+  /** The values of primary_conninfo and primary_slot_name with which the standby has connected. */
+  readonly connection: string;
+  readonly slot: string;
+  /** The locations that the standby has last reported. */
+  flushed: number;
+  replayed: number;
+  hasCaughtUp: boolean;
+  heardAtMs: number;
+};
 
 export const SERVER_TROUBLES = ['hung', 'overloaded', 'no-connections', 'stalled'] as const;
 

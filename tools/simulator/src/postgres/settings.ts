@@ -1,6 +1,11 @@
 /** The settings of a simulated server, from its defaults, its files and its command line. */
+import type { PostgresDesign } from '../scenario/postgres.ts';
 import { DATA } from './data.ts';
-import type { PostgresNode } from './node.ts';
+
+type Configured = {
+  readonly files: Map<string, string>;
+  readonly site: { readonly design: PostgresDesign };
+};
 
 export type Settings = Readonly<Record<string, string>>;
 
@@ -17,7 +22,7 @@ const DEFAULTS: Settings = {
 };
 const SINCE_17: Settings = { sync_replication_slots: 'off', synchronized_standby_slots: '' };
 
-export function readSettings(node: PostgresNode, options: Settings): Settings {
+export function readSettings(node: Configured, options: Settings): Settings {
   const { version, hasArchive, hasSubscriber } = node.site.design;
   const own = options['config_file'] === AGENT_FILE ? node.files.get(AGENT_FILE) : undefined;
   return {
@@ -43,7 +48,7 @@ export function parseSettings(text = ''): Settings {
 }
 
 /** Does what ALTER SYSTEM does. `quoted` is an SQL literal; without it, the setting is reset. */
-export function alterSystem({ files }: PostgresNode, name: string, quoted?: string): void {
+export function alterSystem({ files }: Configured, name: string, quoted?: string): void {
   const lines = (files.get(ALTERED_FILE) ?? '').split('\n');
   const kept = lines.filter((line) => line !== '' && !line.startsWith(`${name} =`));
   files.set(ALTERED_FILE, [...kept, ...(quoted ? [`${name} = ${quoted}`] : [])].join('\n'));

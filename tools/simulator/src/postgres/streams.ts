@@ -1,23 +1,7 @@
 /** Streaming replication between simulated servers, and recovery from the WAL archive. */
 import { replicationPort } from '../volume/volume.ts';
 import { hasRecord, lastRecord, MEGABYTE } from './data.ts';
-import type { PostgresNode } from './node.ts';
-import type { Server } from './server.ts';
-
-export type Stream = {
-  readonly sender: Server;
-  readonly receiver: Server;
-  readonly name: string;
-  readonly pid: number;
-  /** The values of primary_conninfo and primary_slot_name with which the standby has connected. */
-  readonly connection: string;
-  readonly slot: string;
-  /** The locations that the standby has last reported. */
-  flushed: number;
-  replayed: number;
-  hasCaughtUp: boolean;
-  heardAtMs: number;
-};
+import type { PostgresNode, Server, Stream } from './server.ts';
 
 const BYTES_PER_ROUND = MEGABYTE;
 

@@ -4,7 +4,7 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { between } from '@holdfast/world';
 import { AgentPromise, type Substitutes } from '../agents/realm.ts';
 import { DATA, formatControlData, MEGABYTE, RECORD_BYTES } from './data.ts';
-import type { PostgresNode } from './node.ts';
+import type { PostgresNode } from './server.ts';
 import { answerSql } from './sql.ts';
 
 /** Calls `act` after the time, and lets the agent continue. */

@@ -9,8 +9,8 @@ import {
   withCommit,
 } from '../postgres/data.ts';
 import { type Database, databaseOf } from '../postgres/database.ts';
-import { DISK_CONDITIONS, type PostgresNode } from '../postgres/node.ts';
-import { Server, SERVER_TROUBLES } from '../postgres/server.ts';
+import { DISK_CONDITIONS } from '../postgres/node.ts';
+import { type PostgresNode, Server, SERVER_TROUBLES } from '../postgres/server.ts';
 import { alterSystem } from '../postgres/settings.ts';
 import { setResourceValue } from './cib-edits.ts';
 import {

@@ -1,6 +1,11 @@
 /** Models the background job with which the volume agent saves the losing copy of a split brain. */
-import { drawFrom } from '@holdfast/world';
-import type { Replica } from './replica.ts';
+import { drawFrom, type Host } from '@holdfast/world';
+
+type Replica = {
+  readonly host: Host;
+  readonly files: Map<string, string>;
+  readonly image: Uint8Array;
+};
 
 export class Saves {
   readonly #replica: Replica;

@@ -9,14 +9,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, fail, monotonicNow, ok, type Result } from '@holdfast/base';
 import { type Client, connect, socketPath } from '@holdfast/ipc';
-import { type DrbdConfig, FENCE_PEER_EXIT } from '@holdfast/simulated-drbd';
+import {
+  type DrbdConfig,
+  FENCE_PEER_EXIT,
+  FENCE_PEER_FAILED,
+  findFencePeerRefusal,
+} from '@holdfast/simulated-drbd';
 import { constraintChange, findFenceConstraint, isConfirmedOff } from './constraint.ts';
 import { readDrbdNodeStatus } from './files.ts';
 
 const CALL_TIMEOUT_MS = 10_000;
 const RETRY_MS = 100;
 const HANDLER_TIMEOUT_MS = 90_000;
-const EXIT_FAILED = 1;
 
 export type HandlerContext = {
   readonly root: string;
@@ -60,7 +64,7 @@ export class Handlers {
       reason = result.fault;
       await sleep(RETRY_MS);
     }
-    return EXIT_FAILED;
+    return FENCE_PEER_FAILED;
   }
 
   async #withClient(attempt: Attempt): Promise<Result<number, string>> {
@@ -80,21 +84,16 @@ export class Handlers {
    * otherwise fence this node and be promoted without ever seeing the constraint.
    */
   async #addConstraint(client: Client): Promise<Result<number, string>> {
-    const { root, config, log } = this.#context;
+    const { config, log } = this.#context;
     const found = await findFenceConstraint(client, config.resource);
     if (!found.ok) return found;
     const constraint = found.value;
     if (constraint === undefined) {
       log(`fence-peer failed: no clone in the cluster has drbd_resource=${config.resource}`);
-      return ok(EXIT_FAILED);
+      return ok(FENCE_PEER_FAILED);
     }
-    if (constraint.node !== undefined && constraint.node !== config.local.name) {
-      log(`fence-peer failed: ${constraint.id} allows only ${constraint.node} to be promoted`);
-      return ok(EXIT_FAILED);
-    }
-    // LINBIT's handler does the same, even if the peer has been fenced.
-    if (constraint.node === undefined && readDrbdNodeStatus(root)?.disk === 'Consistent')
-      return ok(FENCE_PEER_EXIT.unreachable);
+    const refusal = this.#findRefusal(constraint.id, constraint.node);
+    if (refusal !== undefined) return ok(refusal);
     const change = constraintChange(constraint, config.local.name);
     const receipt = await client.call('cib.change', { ...change, words: 'simulated-fence-peer' });
     if (!receipt.ok) return fail(receipt.fault.message);
@@ -103,6 +102,16 @@ export class Handlers {
     if (receipt.value.durable || (await isConfirmedOff(client, config.peer.name)))
       return ok(FENCE_PEER_EXIT.fenced);
     return fail(`${config.peer.name} is neither a member nor confirmed off`);
+  }
+
+  #findRefusal(id: string, allowed: string | undefined): number | undefined {
+    const { root, config, log } = this.#context;
+    const { disk = 'UpToDate' } = readDrbdNodeStatus(root) ?? {};
+    if (allowed === undefined) return findFencePeerRefusal({ disk, constraint: 'none' });
+    const constraint = allowed === config.local.name ? 'own' : 'peer';
+    if (constraint === 'peer')
+      log(`fence-peer failed: ${id} allows only ${allowed} to be promoted`);
+    return findFencePeerRefusal({ disk, constraint });
   }
 
   async #removeConstraint(client: Client): Promise<Result<number, string>> {

@@ -17,6 +17,7 @@ const AREAS = [
   'links',
   'migration',
   'planted',
+  'postgres',
   'quorum',
   'recovery',
   'repairs',

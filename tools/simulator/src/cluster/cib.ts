@@ -56,6 +56,7 @@ export function primitiveElement(
     allowsMigration,
     hotStandby,
     isChecked,
+    postgres,
   }: Omit<ResourceDesign, 'id'>,
   meta: Values = {},
 ): XmlElement {
@@ -70,7 +71,7 @@ export function primitiveElement(
       ...(id === LINKED_ADDRESS && { 'follow-link': 'true' }),
       ...((hotStandby === 'service' || isChecked === true) && { 'service-check': 'localhost:80' }),
     }),
-    ...nvSet('instance_attributes', `${id}-parameters`, parameters),
+    ...nvSet('instance_attributes', `${id}-parameters`, { ...parameters, ...postgres?.parameters }),
     operations(id, [
       { name: 'monitor', interval: `${monitorS}s`, timeout: monitor },
       ...(isPromotable({ kind })
@@ -91,7 +92,7 @@ function resourceElement(resource: ResourceDesign, cluster: ClusterDesign): XmlE
   const cloneMeta = {
     interleave: 'true',
     ...(isPromotable(resource) && { promotable: 'true' }),
-    ...(kind === 'volume' && { notify: 'true' }),
+    ...((kind === 'volume' || kind === 'postgres') && { notify: 'true' }),
     ...(resource.hotStandby === 'service' && { 'hot-standby': 'true' }),
   };
   return newXmlElement('clone', { id: topIdOf(resource) }, [

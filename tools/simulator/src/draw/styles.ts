@@ -16,6 +16,7 @@ import {
 } from './general.ts';
 import { drawLeaseExpiries } from './leases.ts';
 import { drawLoneStarts } from './lone-starts.ts';
+import { drawPostgres, drawVolume } from './replicated-data.ts';
 import { drawShortDelays } from './short-delays.ts';
 import { drawTechnician } from './technician.ts';
 import { drawTicketMerges } from './tickets.ts';
@@ -83,6 +84,8 @@ export const STYLES: Readonly<Record<string, Style>> = {
   'ticket-merges': { share: 1, draw: (random, { nodes }) => drawTicketMerges(random, nodes) },
   technician: { share: 2, draw: (random, { nodes }) => drawTechnician(random, nodes) },
   advice: { share: 1, draw: drawAdvice },
+  postgres: { share: 7, draw: drawPostgres },
+  volume: { share: 4, draw: drawVolume },
   'disk-faults': { share: 2, draw: drawDiskFaults },
   'live-migration': { share: 1, draw: drawLiveMigration },
   exercises: { share: 8, draw: (random, { nodes, turn }) => drawExercises(random, nodes, turn) },

@@ -7,6 +7,7 @@ import type { Edit } from '../mutants/mutation.ts';
 import { STEP_KINDS } from '../steps/kinds.ts';
 import { MOVE_KINDS } from '../technician/technician.ts';
 import { findInconsistency, SELECTORS } from './consistency.ts';
+import { POSTGRES_ORIGINS } from './postgres.ts';
 import {
   CLIENT_NETWORKS,
   CONSTRAINT_FORMS,
@@ -60,6 +61,11 @@ const RESOURCE = object(
     hasRecipeTimeouts: FLAG,
     failingHandlers: FLAG,
     diskFaultVersion: { enum: [8, 9] },
+    hasDiskSteps: FLAG,
+    postgres: object(
+      { version: integer(14, 18), origin: { enum: POSTGRES_ORIGINS }, parameters: OPTIONS },
+      { hasArchive: FLAG, hasSubscriber: FLAG, hasWeakCommits: FLAG },
+    ),
     allowsMigration: FLAG,
     isChecked: FLAG,
     hotStandby: { enum: ['service', 'address'] },

@@ -45,19 +45,28 @@ export async function untilServed({
   await hosts.one.until('sleep 2; crm status', /Failover: ready/);
 }
 
-/** Also gathers the services on one node, and measures that move. */
+/** Moves all services off a node, and returns the time that each client has lost. */
+async function vacate(
+  scene: Pick<Scene, 'hosts' | 'clients'>,
+  host: SystemdHost,
+): Promise<readonly number[]> {
+  const fromMs = monotonicNow();
+  await host.must('crm --wait node standby');
+  await Promise.all(scene.clients.map((each) => each.untilServed()));
+  const lossesMs = scene.clients.map((each) => each.lossSince(fromMs));
+  await host.must('crm --wait node online');
+  await untilServed(scene);
+  return lossesMs;
+}
+
+/** Gathers the services on one node before it measures a move, because they delay each other on a single processor. */
 async function openScene(hosts: SystemdHosts): Promise<Scene> {
   const clients = startClients(hosts);
   await installExtras(hosts);
   await untilServed({ hosts, clients });
   const first = await hostOf(hosts, 'nginx');
-  const fromMs = monotonicNow();
-  await first.must('crm --wait node standby');
-  await Promise.all(clients.map((each) => each.untilServed()));
-  const losses = clients.map((each) => each.lossSince(fromMs));
-  const movesMs = losses.map((ms) => (ms > 0 ? ms : Math.max(...losses)));
-  await first.must('crm --wait node online');
-  await untilServed({ hosts, clients });
+  await vacate({ hosts, clients }, hosts.peerOf(first));
+  const movesMs = await vacate({ hosts, clients }, first);
   const mail = await receiveMail(hosts);
   const subjects = (): readonly string[] => mail().match(/(?<=^Subject: ).*/gm) ?? [];
   const second = hosts.peerOf(first);

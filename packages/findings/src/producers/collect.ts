@@ -109,6 +109,8 @@ function proofFindings(failover: FailoverReadiness): readonly Finding[] {
   const { isCurrent, unproven, rehearsal } = failover;
   const findings = unproven
     .filter(({ code }) => code !== 'rehearsal-failed')
+    // These steps are copies of findings, which an outdated forecast must not revive.
+    .filter(({ code }) => isCurrent || findingRule(code).preventsProof !== true)
     .map((step): Finding => ({
       ...findingOf(step),
       impact: 'unproven',

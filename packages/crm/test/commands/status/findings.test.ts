@@ -141,6 +141,8 @@ void t.test('a forecast that has failed or is out of date', (t) => {
   }));
   const failover = { ...failed, state: 'not-ready', isCurrent: false, causes } as const;
   t.equal(list([PDU, DB], {}, { failover }), 'constraint no-failover, forecast-pending unproven');
+  const unproven = [{ code: 'change-running', subject: 'db', text: '', fix: null, nodes: [] }];
+  t.notMatch(list([PDU, DB], {}, { failover: { ...failover, unproven } }), /change-running/);
   t.end();
 });
 

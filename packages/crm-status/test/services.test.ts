@@ -97,7 +97,7 @@ void t.test('the record gives each outage with its length and cause', (t) => {
   const record = { service: 'shop', sinceMs: 0, count: 1, downMs: 85_000, unknownMs: 0, outages };
   t.match(
     outagesText([record], 90 * 86_400_000),
-    /^shop: 1 outage in 90 d, 1 min 25 s in total\n.*down for 1 min 25 s: haone hung\n$/,
+    /^shop: 1 outage in 90 d, lasting 1 min 25 s in total\n.*down for 1 min 25 s: haone hung\n$/,
   );
   t.same([0, 20_000, 3_601_000].map(lengthText), ['0 s', '20 s', '1 h']);
   t.end();

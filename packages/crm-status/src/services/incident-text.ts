@@ -28,7 +28,7 @@ export function recordText(
     .split(' ', 2)
     .join(' ');
   const totals = [
-    ...(downMs > 0 ? [`${lengthText(downMs)} in total`] : []),
+    ...(downMs > 0 ? [`lasting ${lengthText(downMs)} in total`] : []),
     ...(unknownMs > 0 ? [`unknown for ${lengthText(unknownMs)}`] : []),
   ];
   return [`${count || 'no'} ${count > 1 ? 'outages' : 'outage'} in ${period}`, ...totals].join(

@@ -47,30 +47,36 @@ function agentSettings(
     : { type: 'service', parameters: {} };
 }
 
+function metaValues(
+  id: string,
+  { kind, hotStandby, isChecked }: Omit<ResourceDesign, 'id'>,
+): Values {
+  return {
+    ...(kind === 'migratable' && { 'allow-migrate': 'true' }),
+    ...(id === LINKED_ADDRESS && { 'follow-link': 'true' }),
+    ...((hotStandby === 'service' || isChecked === true) && { 'service-check': 'localhost:80' }),
+  };
+}
+
 export function primitiveElement(
   id: string,
-  {
+  design: Omit<ResourceDesign, 'id'>,
+  meta: Values = {},
+): XmlElement {
+  const {
     kind,
     monitorS,
     hasRecipeTimeouts = false,
     allowsMigration,
     hotStandby,
-    isChecked,
     postgres,
-  }: Omit<ResourceDesign, 'id'>,
-  meta: Values = {},
-): XmlElement {
+  } = design;
   const tasks = ['start', 'stop', ...(isPromotable({ kind }) ? ['promote', 'demote'] : [])];
   if (kind === 'migratable' && hasRecipeTimeouts) tasks.push('migrate_to', 'migrate_from');
   const { type, parameters } = agentSettings(id, { allowsMigration, hotStandby });
   const [monitor, other] = hasRecipeTimeouts ? ['20s', '90s'] : ['10s', '16s'];
   return newXmlElement('primitive', { id, class: 'ocf', provider: 'holdfast', type }, [
-    ...nvSet('meta_attributes', `${id}-meta`, {
-      ...meta,
-      ...(kind === 'migratable' && { 'allow-migrate': 'true' }),
-      ...(id === LINKED_ADDRESS && { 'follow-link': 'true' }),
-      ...((hotStandby === 'service' || isChecked === true) && { 'service-check': 'localhost:80' }),
-    }),
+    ...nvSet('meta_attributes', `${id}-meta`, { ...meta, ...metaValues(id, design) }),
     ...nvSet('instance_attributes', `${id}-parameters`, { ...parameters, ...postgres?.parameters }),
     operations(id, [
       { name: 'monitor', interval: `${monitorS}s`, timeout: monitor },

@@ -88,6 +88,17 @@ void t.test('a move lasts from the beginning of the stop to the end of the start
   t.end();
 });
 
+void t.test('a recent command is not blamed for what follows a failure', (t) => {
+  const command = { 'update-user': 'anna', 'update-client': 'resource start' };
+  const failed = serving().change(9, command).ran('stop', 'a', [10, 11]);
+  failed.ran('monitor', 'a', [9.5, 12], 1).ran('start', 'b', [12, 13]);
+  t.same(failed.see(14, on('b')).periods, ['10-13 app failed on a']);
+  const started = serving().change(2, command).ran('start', 'a', [2, 3]);
+  started.ran('stop', 'a', [10, 11]).ran('start', 'b', [11, 12]);
+  t.same(started.see(14, on('b')).periods, ['10-12 moved by the cluster']);
+  t.end();
+});
+
 void t.test('a loss begins when the node was last heard', (t) => {
   const lost = serving().log(11, 'power-lost', { node: 'a' }).log(13, 'gather', { silentMs: 3000 });
   lost.log(14, 'node-lost', { node: 'a', active: [{ resource: 'app', isPromoted: false }] });

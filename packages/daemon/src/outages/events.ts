@@ -24,7 +24,7 @@ export type RoleEvent = {
 
 /** Only a node that cannot record anything lets this many events accumulate. */
 const EVENTS_MAX = 10_000;
-/** A stop this soon after a command is attributed to its user. */
+/** A stop this soon after a command is attributed to its user, unless the command began with a start. */
 const COMMAND_MS = 15_000;
 
 export function roleKey(task: 'start' | 'promote', resource: string): string {
@@ -33,7 +33,9 @@ export function roleKey(task: 'start' | 'promote', resource: string): string {
 
 export class RoleEvents {
   #cib: XmlElement | undefined;
-  #command: { readonly user: string | undefined; readonly at: number } | undefined;
+  #command:
+    | { readonly user: string | undefined; readonly at: number; hasStopped?: true }
+    | undefined;
   #events: RoleEvent[] = [];
   #lastHeardAt: number | undefined;
   readonly #powerless = new Set<string>();
@@ -93,6 +95,7 @@ export class RoleEvents {
     at: number,
   ): void {
     const started = roleKey('start', resource);
+    if (task === 'start' && this.#command?.hasStopped !== true) this.#command = undefined;
     if (task === 'promote' || rc === OCF.promoted)
       this.#push({ at, node, keys: [started, roleKey('promote', resource)] });
     else if (['start', 'migrate_from', 'monitor'].includes(task))
@@ -100,8 +103,11 @@ export class RoleEvents {
   }
 
   #stopTrigger(node: string, at: number): Trigger {
-    const isCommanded = at - (this.#command?.at ?? -Infinity) < COMMAND_MS;
-    return { kind: 'stop', node, by: isCommanded ? this.#command?.user : undefined };
+    const command = this.#command;
+    if (command === undefined || at - command.at >= COMMAND_MS)
+      return { kind: 'stop', node, by: undefined };
+    command.hasStopped = true;
+    return { kind: 'stop', node, by: command.user };
   }
 
   #onLoss({ node = '', active = [] }: LogFields, at: number): void {

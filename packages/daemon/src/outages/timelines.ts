@@ -46,7 +46,7 @@ export class ServiceTimelines {
     for (const event of events)
       for (const [name, timeline] of this.#timelines) {
         if (!event.keys.some((key) => timeline.roles.has(key))) continue;
-        if (event.trigger?.kind === 'failure') this.#blame(name, event.trigger, isTied);
+        this.#blame(name, event, isTied);
         const interruption = apply(timeline, event, () => this.#triggerOf(name, event, isTied));
         if (interruption !== undefined) ended.get(name)?.push(interruption);
       }
@@ -62,11 +62,16 @@ export class ServiceTimelines {
     else this.#timelines.delete(name);
   }
 
-  /** An agent may withdraw its promotion score, and thus have the cluster stop services, before it reports the failure. */
-  #blame(name: string, failure: Trigger, isTied: (a: string, b: string) => boolean): void {
+  /**
+   * An agent may withdraw its promotion score, and thus have the cluster stop services, before it reports the failure.
+   * A recent command is then not the cause if the failed operation began before the stop.
+   */
+  #blame(name: string, event: RoleEvent, isTied: (a: string, b: string) => boolean): void {
+    const { at, trigger: failure } = event;
+    if (failure?.kind !== 'failure') return;
     for (const [other, { open }] of this.#timelines) {
-      const isUnexplained = open?.trigger?.kind === 'stop' && open.trigger.by === undefined;
-      if (isUnexplained && open.trigger?.node === failure.node && isTied(name, other))
+      if (open?.trigger?.kind !== 'stop' || open.trigger.node !== failure.node) continue;
+      if ((open.trigger.by === undefined || at < open.from) && isTied(name, other))
         open.trigger = failure;
     }
   }

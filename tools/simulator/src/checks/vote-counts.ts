@@ -178,7 +178,8 @@ class CountChecker {
     const breaksTies = 'auto_tie_breaker' in this.#cluster.quorum;
     const hasMajority = 2 * (members.length + deviceVotes(quorum)) > expectedVotes;
     const isPlain = !breaksTies && !lowersExpectedVotes(this.#cluster);
-    if (isPlain && !waitsForAll(this.#cluster) && !this.#waivers.has('one-quorum'))
+    const mayWait = waitsForAll(this.#cluster) || config.isWaitImplied === true;
+    if (isPlain && !mayWait && !this.#waivers.has('one-quorum'))
       return hasMajority ? 'has a majority, but no quorum' : undefined;
     if (this.#cluster.nodes === 2 || config.device !== undefined) return undefined;
     return this.#keepsQuorum(quorum, breaksTies)

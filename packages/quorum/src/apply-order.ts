@@ -37,7 +37,10 @@ function orderFor(id: string, ask: QuorumAsk): VotingOrder {
   }
 }
 
-/** Returns the reason why the request must be refused, including the fix, or undefined if it is allowed (T5.27). */
+/**
+ * Returns the reason why the request must be refused, including the fix, or undefined if it is allowed (T5.27). A reload
+ * is decided on delivery, because this node may be the last to see the previous one end.
+ */
 function refusalOf(state: QuorumState, ask: QuorumAsk): string | undefined {
   const { total, needed } = tallyVotes(state);
   switch (ask.kind) {
@@ -58,7 +61,6 @@ function refusalOf(state: QuorumState, ask: QuorumAsk): string | undefined {
       return `with ${ask.votes} expected votes, quorum would require ${wanted} votes, but this partition has only ${total} and would lose quorum; specify a value less than ${2 * total}`;
     }
     case 'reload':
-      // `startReload` decides on delivery, because this node may be the last to see the previous reload end.
       return undefined;
   }
 }

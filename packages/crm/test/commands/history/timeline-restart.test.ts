@@ -72,3 +72,9 @@ void t.test("the peer's log fills the gap", (t) => {
   });
   t.end();
 });
+
+void t.test('a node that loses power again before it has joined does not blame its peer', (t) => {
+  const brief = [line(120, 'start'), line(121, 'membership', { members: ['haone'] })];
+  t.notMatch(draw([...BEFORE, ...brief, ...AFTER], [FENCED]).hatwo, 'down');
+  t.end();
+});

@@ -64,9 +64,16 @@ export function isBeforeJoin(
   { node, atMs }: ClusterEvent,
   name: string,
 ): boolean {
-  const own = events.filter(({ nodes }) => nodes.includes(node));
+  const own = events.filter(
+    ({ nodes, event }) => nodes.includes(node) && event !== CONFIGURATION_EVENT,
+  );
   const start = own.findLast((each) => each.event === 'start' && each.atMs <= atMs);
   if (start === undefined) return false;
-  const join = own.find((each) => each.atMs >= start.atMs && membersOf(each)?.includes(name));
-  return join !== undefined && join.atMs >= atMs && join.atMs - start.atMs <= JOIN_MS;
+  const later = own.slice(own.indexOf(start) + 1);
+  const index = later.findIndex(
+    (each) => each.event === 'start' || membersOf(each)?.includes(name),
+  );
+  // A daemon may end before it has found the others, as when its host loses power again.
+  const end = later[later[index]?.event === 'start' ? index - 1 : index];
+  return end !== undefined && end.atMs >= atMs && end.atMs - start.atMs <= JOIN_MS;
 }

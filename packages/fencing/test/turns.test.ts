@@ -58,7 +58,11 @@ void t.test('the wait for a tie ends midway between the times at which the peer 
   ];
   for (const [why, each, resumesMs, waitMs] of rows)
     t.equal(priorityTieDelayMs(each, false, resumesMs), waitMs, why);
-  t.equal(priorityTieDelayMs(pair({}, {}, 20_000), false, 75_000), 60_000, 'just enough room');
+  t.equal(
+    priorityTieDelayMs(pair({}, {}, 20_000), false, 75_000),
+    60_000,
+    'the limit is just sufficient',
+  );
   t.equal(priorityTieDelayMs(pair({}, {}, 2000), true, 18_000), 4000, 'never longer than a tie');
   t.end();
 });

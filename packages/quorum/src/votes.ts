@@ -150,7 +150,7 @@ function tieBreakerOf(
  *
  * This matters wherever less than half of the nodes can be quorate: after the expected votes have been lowered, and
  * after an odd tie. Nodes may then join a quorate partition, but their votes must not be what makes it quorate, because
- * they may have left another partition that goes on without them. For the same reason, a node that has hung since an
+ * they may have left another partition that continues without them. For the same reason, a node that has hung since an
  * earlier membership cannot pass its quorum on.
  */
 export function hasQuorumWithoutNewcomers(

@@ -1,5 +1,6 @@
 /** Tests the messages about incidents, and their delivery. */
 import { nodeName } from '@holdfast/base';
+import { matchScreen } from '@holdfast/base/test/screens.js';
 import { alarmingFindings, FINDING_CODES, type FindingCode, newFinding } from '@holdfast/findings';
 import t from 'tap';
 import { stepIncidents } from '#src/incidents/grouping.js';
@@ -105,6 +106,52 @@ void t.test('each course of events has its messages', async (t) => {
     '',
     'a rehearsal',
   );
+});
+
+void t.test('the message about a planned standby says since when, and how to end it', async (t) => {
+  const details = { subject: 'haone', fix: 'crm node online haone' };
+  const pair = new Pair();
+  await pair.pass(
+    [2],
+    [
+      60,
+      newFinding('standby', 'haone is on standby', { ...details, isCause: true }),
+      newFinding('member-standby', 'haone is in standby', details),
+    ],
+  );
+  const mails = pair.received.map(
+    (each) => `${each['CRM_alert_desc']}\n\n${each['CRM_alert_details']}\n`,
+  );
+  matchScreen(t, 'standby-mail', mails.join(''));
+});
+
+void t.test('a stopped patch causes one message', async (t) => {
+  const fix = 'crm cluster patch';
+  const stopped = newFinding('change-unfinished', 'the patch is unfinished', { fix });
+  const standby = newFinding('standby', 'haone is on standby', { fix, isCause: true });
+  t.equal(
+    await new Pair().pass([2], [100, stopped], [200, stopped, standby]),
+    'began',
+    'if the forecast is late',
+  );
+
+  const pair = new Pair();
+  await pair.pass([2], [10, DOWN]);
+  pair.isPlanned = true;
+  await pair.pass([100]);
+  pair.isPlanned = false;
+  t.equal(await pair.pass([30, stopped]), '', 'which waits for the forecast as usual');
+  t.equal(await pair.pass([200, stopped, standby]), 'began');
+  t.match(pair.received[0]?.['CRM_alert_desc'], 'haone is on standby');
+});
+
+void t.test('a failure just before planned work is reported afterwards', async (t) => {
+  const pair = new Pair();
+  await pair.pass([2], [4, newFinding('past-failure', 'web failed', { sinceMs: START_MS })]);
+  pair.isPlanned = true;
+  await pair.pass([100]);
+  pair.isPlanned = false;
+  t.equal(await pair.pass([60]), 'ended');
 });
 
 void t.test('a message is delivered once despite a lost uplink and a new DC', async (t) => {

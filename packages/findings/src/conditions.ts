@@ -1,6 +1,9 @@
 /** The conditions that the producers share with the forecast and the status output. */
 import type { FailoverReadiness, Finding } from '@holdfast/ipc';
 
+/** The `change` of the findings about a patch. */
+export const PATCH_KIND = 'cluster patch';
+
 /** Returns the members that no link reaches. They remain members until the ring's timeouts have expired. */
 export function silentMembers<Node>({
   members,

@@ -51,11 +51,16 @@ export function alarmingFindings(findings: readonly Finding[]): readonly Finding
   return findingsFrom('attention', findings);
 }
 
-/** Keeps the first of the findings that one command removes, such as a node in standby and the failover that it prevents. */
-export function distinctProblems(findings: readonly Finding[]): readonly Finding[] {
+/** Returns true if one command removes both findings, such as a node in standby and the failover that it prevents. */
+export function isSameProblem(one: Finding, other: Finding): boolean {
   const keyOf = ({ fix, text }: Finding): string => (fix?.startsWith('crm ') === true ? fix : text);
+  return keyOf(one) === keyOf(other);
+}
+
+/** Keeps the first finding of each problem. */
+export function distinctProblems(findings: readonly Finding[]): readonly Finding[] {
   return findings.filter(
-    (each, at) => findings.findIndex((other) => keyOf(other) === keyOf(each)) === at,
+    (each, at) => findings.findIndex((other) => isSameProblem(other, each)) === at,
   );
 }
 

@@ -5,7 +5,7 @@ export {
   type FindingImpact,
   findingRule,
 } from './codes.ts';
-export { hasForecastFailed, isSameForecastCause, silentMembers } from './conditions.ts';
+export { hasForecastFailed, isSameForecastCause, PATCH_KIND, silentMembers } from './conditions.ts';
 export {
   alarmingFindings,
   distinctProblems,
@@ -14,6 +14,7 @@ export {
   findingsFrom,
   findingText,
   isLatentCause,
+  isSameProblem,
   isWarningFinding,
   newFinding,
   inconclusiveFindings,

@@ -3,7 +3,13 @@
  * incident, which ends when all of them are gone. A finding that lasts for months therefore hides no later incident.
  */
 import type { IncidentEvent } from '@holdfast/alerts';
-import { alarmingFindings, findingRule, findingsFrom, isLatentCause } from '@holdfast/findings';
+import {
+  alarmingFindings,
+  findingRule,
+  findingsFrom,
+  isLatentCause,
+  isSameProblem,
+} from '@holdfast/findings';
 import type { Finding, ServiceOverview, ServiceRecord } from '@holdfast/ipc';
 import {
   concerns,
@@ -56,7 +62,10 @@ export function stepIncidents(
   observation: Observation,
 ): readonly IncidentNews[] {
   const { nowMs, isPlanned } = observation;
-  if (isPlanned) return [];
+  if (isPlanned) {
+    incidents.splice(0, Infinity, ...incidents.filter(outlastsPlannedWork));
+    return [];
+  }
   const present = presentFindings(observation);
   expireEntries(incidents, present, observation);
   assignNewFindings(incidents, present, nowMs);
@@ -72,6 +81,14 @@ export function stepIncidents(
   });
   incidents.splice(0, Infinity, ...kept);
   return news;
+}
+
+/**
+ * Incidents are not followed during planned work, so the waits of an unreported one would all have expired afterwards.
+ * Whatever remains of it then begins a new incident. Only a failure is kept, because its finding does not remain.
+ */
+function outlastsPlannedWork({ reported, hasEnded, cause }: Incident): boolean {
+  return reported !== 'nothing' || hasEnded === true || cause.rank === RANK.failure;
 }
 
 function stepIncident(
@@ -180,13 +197,14 @@ function expireEntries(
 
 /** A flapping incident never settles, so it takes only its own findings. Any other problem is reported as usual. */
 function assignNewFindings(incidents: Incident[], present: Present, nowMs: number): void {
-  for (const key of present.keys()) {
+  for (const [key, finding] of present) {
     const open = incidents.filter(({ hasEnded }) => hasEnded !== true);
     if (open.some((each) => owns(each, key))) continue;
     const incident =
       open.find(
         ({ recurrence }) => recurrence && isFlapping(recurrence) && concerns(recurrence, key),
       ) ??
+      open.find((each) => isForecastOf(each, finding, present)) ??
       open.findLast(
         ({ reported, changedAtMs, recurrence }) =>
           reported !== 'exempt' &&
@@ -199,6 +217,20 @@ function assignNewFindings(incidents: Incident[], present: Present, nowMs: numbe
     incident.entries.push(newEntry(key));
     incident.changedAtMs = nowMs;
   }
+}
+
+/** On a busy host, the forecast may name the effect of a problem long after the problem has been reported. */
+function isForecastOf(
+  { reported, entries }: Incident,
+  finding: Finding,
+  present: Present,
+): boolean {
+  if (reported === 'exempt' || finding.isCause !== true || rankOf(finding) !== RANK.other)
+    return false;
+  return entries.some(({ key }) => {
+    const known = present.get(key);
+    return known !== undefined && isSameProblem(known, finding);
+  });
 }
 
 function track(incident: Incident, own: Present, nowMs: number): void {

@@ -52,6 +52,10 @@ function duePhase(incident: Incident, moment: Moment): Phase | undefined {
 function firstPhase(incident: Incident, { isAlarming, nowMs }: Moment): Phase | undefined {
   if (!hasBegun(incident, nowMs)) return undefined;
   if (incident.entries.length === 0) return 'ended';
+  const isEnding = incident.entries.every(
+    ({ goneAtMs }) => goneAtMs !== null && !hasPassed(WAIT_MS.gone, goneAtMs, nowMs),
+  );
+  if (isEnding) return undefined;
   return isAlarming || hasPassed(WAIT_MS.settled, incident.beganAtMs, nowMs) ? 'began' : undefined;
 }
 

@@ -32,6 +32,10 @@ void t.test('a forecast is reused, and each change of the verdict raises one ale
       },
       isSettled: () => true,
       overrides: () => [{ kind: 'standby', scope: 'node', id: 'b', by: 'ann', sinceMs: 5 }],
+      explain: (causes) =>
+        causes.map((each) =>
+          each.code === 'standby' ? { ...each, fix: 'crm cluster patch' } : each,
+        ),
       rehearsal: () => ({ leader: null, result: null, last: null, failedCycles: [] }),
       log: () => undefined,
       alert: (_, text) => alerts.push(text),
@@ -49,7 +53,7 @@ void t.test('a forecast is reused, and each change of the verdict raises one ale
   tracker.close();
   t.same(alerts, [
     'failover is NOT ready: only a BMC',
-    'failover is NOT ready: b is on standby (set by ann)',
+    'failover is NOT ready: b is on standby (set by ann); fix: crm cluster patch',
     'failover is ready and proven',
   ]);
 });
@@ -62,6 +66,7 @@ void t.test('an outdated forecast is never reported as ready', async (t) => {
       calculate: () => (isChanged ? new Promise(() => undefined) : Promise.resolve(forecast)),
       isSettled: () => true,
       overrides: () => [],
+      explain: (causes) => [...causes],
       rehearsal: () => ({ leader: null, result: null, last: null, failedCycles: [] }),
       log: () => undefined,
       alert: () => undefined,

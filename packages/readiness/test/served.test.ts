@@ -1,3 +1,5 @@
+import { matchScreen } from '@holdfast/base/test/screens.js';
+import { findingText } from '@holdfast/findings';
 import {
   type ServiceCheckFacts,
   clientLinkFindings,
@@ -177,12 +179,8 @@ void t.test('an address that another host has taken is given as the cause', (t) 
   );
   const record = { ...UNEVENTFUL, node: 'b', resource: 'web', isPassing: false, failure: null };
   const records = [{ ...record, clientFailure: 'connection refused' }];
-  t.match(serviceCheckFindings(readClusterStatus(cib, now), { records, rehearsed }), [
-    {
-      text: /^another host uses 192.0.2.10, the address of site/,
-      fix: 'remove 192.0.2.10 from that host; crm explain ip names it',
-    },
-  ]);
+  const findings = serviceCheckFindings(readClusterStatus(cib, now), { records, rehearsed });
+  matchScreen(t, 'taken-address', findings.map((each) => `${findingText(each)}\n`).join(''));
   t.end();
 });
 

@@ -1,4 +1,5 @@
 /** How a patch appears in the records of changes (`docs/internals/decisions/0049-patching.md`). */
+import { PATCH_KIND } from '@holdfast/findings';
 import type { PatchState } from '@holdfast/ipc';
 import {
   type ChangeIdentity,
@@ -10,7 +11,7 @@ import {
 } from './record.ts';
 
 export const PATCH_CHANGE: ChangeIdentity = {
-  kind: 'cluster patch',
+  kind: PATCH_KIND,
   subject: CLUSTER_SUBJECT,
   command: 'crm cluster patch',
 };

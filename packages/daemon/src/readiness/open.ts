@@ -1,6 +1,10 @@
 /** Connects the readiness tracker to a running node. */
-import { nodeName } from '@holdfast/base';
-import { readNodeActivity } from '@holdfast/node';
+import { nodeName, wallClockNow } from '@holdfast/base';
+import { patchAdvice, patchFinding } from '@holdfast/findings/producers';
+import type { ReadinessCause } from '@holdfast/ipc';
+import { type NodeMachine, readNodeActivity, readNodeMachine } from '@holdfast/node';
+import { readClusterStatus } from '@holdfast/status';
+import { readChangeFindings } from '../members/change-reports.ts';
 import type { AlertCaller } from '../node/alert-caller.ts';
 import type { DaemonLog } from '../process/log.ts';
 import type { RehearsalRecord } from '../rehearsal/record.ts';
@@ -40,6 +44,7 @@ export function openReadinessWatch(
     calculate: forecastCalculator(scheduler),
     isSettled: () => readNodeActivity(node) === 'idle',
     overrides: () => [...overrides.records, ...transientOverrides(node)],
+    explain: (causes) => duringPatch(node, causes),
     rehearsal: () => rehearsal.current(),
     log: log.write,
     alert: (isReady, description) => {
@@ -60,4 +65,11 @@ export function openReadinessWatch(
       tracker.close();
     },
   };
+}
+
+function duringPatch(node: NodeMachine, causes: readonly ReadinessCause[]): ReadinessCause[] {
+  const patch = causes.length === 0 ? undefined : patchFinding(readChangeFindings(node));
+  if (patch === undefined) return [...causes];
+  const found = readClusterStatus(readNodeMachine(node).cib, wallClockNow());
+  return causes.map((each) => ({ ...each, ...patchAdvice(found, patch, each) }));
 }

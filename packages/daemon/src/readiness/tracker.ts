@@ -19,6 +19,8 @@ export type ReadinessDrivers = {
   /** Returns false while a transition is in progress. */
   readonly isSettled: () => boolean;
   readonly overrides: () => readonly OverrideRecord[];
+  /** Adds what the calculation cannot know, such as the reason for a standby. */
+  readonly explain: (causes: readonly ReadinessCause[]) => ReadinessCause[];
   readonly rehearsal: () => Pick<RehearsalRecord, 'leader' | 'result' | 'last' | 'failedCycles'>;
   readonly log: (entry: Note) => void;
   readonly alert: (isReady: boolean, description: string) => void;
@@ -86,7 +88,10 @@ export class ReadinessTracker {
     const isCurrent = reading !== undefined && this.#isCurrent(reading);
     // The change may be the one that prevents a failover, so only a warning outlives its input.
     if (isCurrent || (reading !== undefined && state === 'not-ready'))
-      return withRehearsal({ ...this.#verdict, isCurrent, overrides }, this.#drivers.rehearsal());
+      return withRehearsal(
+        { ...this.#explained(), isCurrent, overrides },
+        this.#drivers.rehearsal(),
+      );
     return withRehearsal(
       { ...unknownVerdict(sinceMs), isCurrent: false, overrides },
       this.#drivers.rehearsal(),
@@ -96,6 +101,10 @@ export class ReadinessTracker {
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
+  }
+
+  #explained(): Verdict {
+    return { ...this.#verdict, causes: this.#drivers.explain(this.#verdict.causes) };
   }
 
   #isCurrent({ identity, input }: ReadinessReading): boolean {
@@ -142,7 +151,7 @@ export class ReadinessTracker {
     if (isLed && rehearsal.result === null) return;
     this.#severity = severityOf(this.#verdict.causes);
     const isReady = this.#severity === 'none';
-    const text = `failover is ${failoverSummary(withRehearsal(this.#verdict, rehearsal))}`;
+    const text = `failover is ${failoverSummary(withRehearsal(this.#explained(), rehearsal))}`;
     this.#drivers.log(
       isReady
         ? note('notice', 'failover-ready', text)

@@ -3,7 +3,7 @@ import type { Configuration } from '@holdfast/cib';
 import type { ClusterStatus, FailoverReadiness, Finding, UnprovenStep } from '@holdfast/ipc';
 import { withAcceptance } from './acceptance.ts';
 import { cablingFindings, exposedRingAddresses } from './cabling.ts';
-import { patchFinding, withPatchAdvice } from './changes.ts';
+import { withPatchAdvice } from './changes.ts';
 import { fencingPathFindings, fencingSettingFindings } from './fencing.ts';
 import { sharedHypervisorFindings } from './hypervisors.ts';
 import type { FindingsInput } from './input.ts';
@@ -21,7 +21,7 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
   const failing = input.checks?.records.flatMap((each) =>
     each.failure === null ? [] : each.resource,
   );
-  const observed = withAcceptance(found, [
+  const accepted = withAcceptance(found, [
     ...nodeFindings(
       found,
       { hasDc: cluster.dc !== null, isQuorate: cluster.quorum.quorate },
@@ -44,9 +44,10 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
     ...(cluster.cabling === undefined ? [] : cablingFindings(cluster.cabling)),
     ...reported,
   ]);
+  const observed = withPatchAdvice(found, accepted);
   const all =
     failover === undefined ? observed : withOneRehearsal(withForecast(observed, failover));
-  return findingsFrom('advice', withPatchAdvice(found, patchFinding(all), withoutLentOutages(all)));
+  return findingsFrom('advice', withoutLentOutages(all));
 }
 
 /** A borrowed address is served, although the CIB, and therefore the forecast, has it on a lost node or nowhere. */

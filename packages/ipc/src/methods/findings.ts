@@ -32,6 +32,8 @@ const finding = record({
   isCause: optional(flag),
   /** The agent's own code, if the finding is a warning of an agent. */
   agentCode: optional(text),
+  /** The kind of the running or unfinished change that the finding describes or results from, such as `cluster patch`. */
+  change: optional(text),
 });
 
 export type Finding = ValueOf<typeof finding>;

@@ -6,6 +6,7 @@ import {
   type StatusProblem,
   type StatusWithFindings,
 } from '@holdfast/crm-status';
+import { PATCH_KIND } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import { afterFixText, explainedFailureText } from '@holdfast/scheduler';
 import {
@@ -121,9 +122,7 @@ function patchProblem(
   findings: readonly Finding[],
   { name }: ClusterNode,
 ): StatusProblem | undefined {
-  const own = findings.find(
-    ({ subject, fix }) => subject === name && fix?.startsWith('crm cluster patch'),
-  );
+  const own = findings.find(({ subject, change }) => subject === name && change === PATCH_KIND);
   return own && { text: own.text, sinceMs: null, remedy: own.fix };
 }
 

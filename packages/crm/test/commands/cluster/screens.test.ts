@@ -1,8 +1,14 @@
 /** Keeps the screens that an administrator sees most often short. */
 import { wallClockNow } from '@holdfast/base';
+import { matchScreen } from '@holdfast/base/test/screens.js';
 import { changeChild, statusToXml } from '@holdfast/cib';
 import { readClusterFromXml, recentOutagesText } from '@holdfast/crm-status';
-import { changeFinding, collectFindings } from '@holdfast/findings/producers';
+import {
+  changeFinding,
+  collectFindings,
+  patchAdvice,
+  patchFinding,
+} from '@holdfast/findings/producers';
 import type { Finding } from '@holdfast/ipc';
 import { forecastFailover } from '@holdfast/readiness';
 import { after, cibElementOf, settledCluster } from '@holdfast/readiness/test/support/settled.js';
@@ -44,13 +50,19 @@ async function screensOf(
     t,
     changeChild(cibElementOf(lines), 'status', () => statusToXml(cib.status)),
   );
+  const now = wallClockNow();
+  const found = readClusterFromXml(daemon.cib, now);
+  const patch = patchFinding(reported);
   daemon.failover = {
     ...{ ...READY, state, nodes, unproven, isProven: false },
-    causes: causes.map((each) => ({ ...each, by: null, sinceMs: 0 })),
+    causes: causes.map((each) => ({
+      ...each,
+      ...(patch && patchAdvice(found, patch, each)),
+      by: null,
+      sinceMs: 0,
+    })),
   };
-  const now = wallClockNow();
   const { status: cluster, fencing, failover } = daemon;
-  const found = readClusterFromXml(daemon.cib, now);
   daemon.findings = collectFindings({
     cluster,
     reported,
@@ -79,17 +91,18 @@ void t.test('a healthy cluster health has one line for each kind of note', async
     await crm('cluster health --local --all'),
   ];
   t.ok(rowsOf(brief) < 24, brief);
+  matchScreen(
+    t,
+    'healthy-health',
+    brief.replace(/(?<=NOTE: )\S+(?=: no watchdog)|(?<=found on )\S+(?=\.)/g, 'HOST'),
+  );
   t.ok(rowsOf(all) > rowsOf(brief), all);
-  t.equal(brief.match(/crm cluster rehearse/g)?.length, 1);
-  t.match(brief, /^To list all \d+ notes: crm cluster health --all\nNo problems found on /m);
 });
 
 void t.test('a healthy status says once that the failover is not proven', async (t) => {
-  const summary = (await (await screensOf(t))('status')).split('\n\n')[0] ?? '';
-  t.same(
-    [...summary.matchAll(/^ {2}\* ([A-Z][\w ]+):/gm)].map(([, label]) => label),
-    ['Services', 'Stack', 'Current DC', 'Last updated', 'Failover'],
-  );
+  const crm = await screensOf(t);
+  matchScreen(t, 'healthy-status', (await crm('status')).replace(/(?<=Last updated: ).*/, 'TIME'));
+  matchScreen(t, 'healthy-services', await crm('status services'));
 });
 
 void t.test('a planned standby is one problem', async (t) => {
@@ -116,6 +129,10 @@ void t.test('the standby of a patch is not to be ended by hand', async (t) => {
     /because crm cluster patch is running\. To do: crm cluster patch --status/,
   );
   t.match(await statusWith('standby=on', {}), 'To do: crm node online hatwo');
+
+  const stopped = changeFinding({ ...patch, consequence: 'the command failed' }, '');
+  const crm = await screensOf(t, 'standby=yes', [], [stopped]);
+  t.equal((await crm('cluster health --local')).match(/the command failed/g)?.length, 1);
 });
 
 void t.test('a manual move is named, with the command that releases it', async (t) => {
@@ -138,9 +155,6 @@ void t.test('a rehearsal ends with one row for each service', (t) => {
     { ...totals, service: 'invoices', outages: [outage(2000, 3100)] },
     { ...totals, service: 'idle', outages: [] },
   ];
-  t.equal(
-    recentOutagesText(records, 1000),
-    '  SERVICE   DOWN FOR\n  db        1.2 s, 0.8 s\n  invoices  3.1 s\n',
-  );
+  matchScreen(t, 'rehearsal-outages', recentOutagesText(records, 1000));
   t.end();
 });

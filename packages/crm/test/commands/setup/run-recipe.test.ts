@@ -1,4 +1,5 @@
 /** Tests how a recipe is confirmed, interrupted, repeated and rolled back. Commands are recorded but not run. */
+import { matchScreen } from '@holdfast/base/test/screens.js';
 import { CHANGE_RECORDS_PATH as RECORD, readClusterFromXml } from '@holdfast/crm-status';
 import { parseXml } from '@holdfast/cib';
 import { forecastFailover } from '@holdfast/readiness';
@@ -15,8 +16,7 @@ void t.test('a plan is printed, applied and verified, and leaves no record', asy
   const { shell, commands, records, run } = await fixture(t);
   t.equal(await run(), 0, shell.said.err);
   t.same(commands, ['haone: do-first', 'hatwo: do-second']);
-  t.match(shell.said.out, /REPLACE DATA[^]*\[1\/3\][^]*can fail over to hatwo.\nAll done./);
-  t.notMatch(shell.said.out, 'do-second', 'an agreed plan is only outlined');
+  matchScreen(t, 'agreed-setup', shell.said.out);
   t.same(records(), []);
 });
 

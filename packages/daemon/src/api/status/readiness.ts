@@ -1,7 +1,6 @@
 /** The socket methods for failover readiness. */
-import { fail, instant, ok, type Result, wallClockNow } from '@holdfast/base';
+import { fail, instant, ok, type Result } from '@holdfast/base';
 import { silentMembers } from '@holdfast/findings';
-import { patchFinding, withPatchAdvice } from '@holdfast/findings/producers';
 import type {
   DepartureCost,
   FailoverReadiness,
@@ -9,9 +8,6 @@ import type {
   RpcFault,
   UnprovenStep,
 } from '@holdfast/ipc';
-import { type NodeMachine, readNodeMachine } from '@holdfast/node';
-import { readClusterStatus } from '@holdfast/status';
-import { readChangeFindings } from '../../members/change-reports.ts';
 import { calculateDepartureCost } from '../../readiness/calculator.ts';
 import { readDeparture, readResumption } from '../../readiness/departure.ts';
 import { readReadinessInput } from '../../readiness/input.ts';
@@ -25,8 +21,7 @@ export async function apiReadiness(
   parts: DiagnosticsParts,
   waitMs: number | undefined,
 ): Promise<FailoverReadiness> {
-  const forecast = await unlessSilent(parts, await parts.world.readiness.current(waitMs));
-  const readiness = duringPatch(parts.world.parts.node, forecast);
+  const readiness = await unlessSilent(parts, await parts.world.readiness.current(waitMs));
   if (await maySeeDetails(parts)) return readiness;
   return {
     ...readiness,
@@ -63,14 +58,6 @@ export async function apiDepartureCost(
 export async function maySeeDetails(parts: DiagnosticsParts): Promise<boolean> {
   if (parts.access.kind !== 'rules') return true;
   return (await readableObjects(parts, ['configuration']))(undefined);
-}
-
-/** The forecast does not know why a node is in standby. */
-function duringPatch(node: NodeMachine, readiness: FailoverReadiness): FailoverReadiness {
-  const patch = patchFinding(readChangeFindings(node));
-  if (patch === undefined) return readiness;
-  const found = readClusterStatus(readNodeMachine(node).cib, wallClockNow());
-  return { ...readiness, causes: [...withPatchAdvice(found, patch, readiness.causes)] };
 }
 
 /** The forecast assumes that every member responds, so "ready" is out of date once one has fallen silent. */

@@ -14,7 +14,7 @@ import {
   type ShellExitCode,
 } from '../../../core/shell.ts';
 import { collectHealthFacts, type NodeHealthFacts } from './facts.ts';
-import { compareNodes, healthFindings } from './findings.ts';
+import { compareNodes, healthFindings, withEachChangeOnce } from './findings.ts';
 import { healthText } from './text.ts';
 import { runOnMember } from '../../../host/member-command.ts';
 
@@ -50,13 +50,14 @@ export async function checkClusterHealth(
       Object.fromEntries(asked.map(({ facts, offsetMs }) => [facts.node, offsetMs])),
     ).filter(({ code }) => code !== 'no-watchdog' || found?.options.isHotStandbyOnly !== true),
   ];
-  const findings = healthFindings(found === undefined ? all : withAcceptance(found, all));
+  const accepted = found === undefined ? all : withAcceptance(found, all);
+  const findings = healthFindings(accepted);
   if (isJson || shell.options.isJson)
     shell.io.out(`${JSON.stringify({ findings, nodes, failover }, undefined, 2)}\n`);
   else
     shell.io.out(
       healthText(
-        findings,
+        listsAll ? findings : healthFindings(withEachChangeOnce(accepted)),
         nodes.map(({ node }) => node),
         listsAll,
       ),

@@ -6,6 +6,7 @@ import {
   findingRule,
   findingsFrom,
   findingText,
+  isSameProblem,
   newFinding,
 } from '@holdfast/findings';
 import { hostFindings } from '@holdfast/findings/producers';
@@ -45,6 +46,15 @@ export function compareNodes(
     ...clocks(clockOffsetsMs),
     ...nodes.filter(({ hasWatchdog }) => !hasWatchdog).map(withoutWatchdog),
   ];
+}
+
+/** Each effect of a change, such as the standby of a stopped patch, quotes the change. Keeps the most severe one. */
+export function withEachChangeOnce(findings: readonly Finding[]): readonly Finding[] {
+  const sorted = findingsFrom('advice', findings);
+  return sorted.filter(
+    (each) =>
+      each.change === undefined || sorted.find((other) => isSameProblem(other, each)) === each,
+  );
 }
 
 export function healthFindings(findings: readonly Finding[]): readonly HealthFinding[] {

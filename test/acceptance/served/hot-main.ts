@@ -18,7 +18,8 @@ type Outcome = { readonly text: string; readonly isPassed: boolean };
 const MINUTES = 20;
 const MOVES_MAX = 2;
 const LOADERS = 20;
-const IDLE_MS = 60_000;
+/** Over one minute, the figures of two equal nodes differ by up to 0.3% of a core. */
+const IDLE_MS = 150_000;
 /** The check's code is interpreted at first. */
 const WARM_UP_MS = 60_000;
 const IDLE_PERCENT_MAX = 1;

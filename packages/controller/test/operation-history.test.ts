@@ -10,10 +10,11 @@ type Ran = {
   readonly task: string;
   readonly rc?: number;
   readonly intervalMs?: number;
+  readonly callId?: number;
   readonly before?: ResourceHistory | undefined;
 };
 
-function ended({ task, rc = OCF.ok, intervalMs = 0, before }: Ran): HistoryEntry {
+function ended({ task, rc = OCF.ok, intervalMs = 0, callId = 1, before }: Ran): HistoryEntry {
   const order = { resource: 'db', node: nodeName('haone'), task, opDigest: undefined };
   const targetRc = rc === OCF.promoted ? rc : OCF.ok;
   const times = { startedAt: epochMs(0), execMs: milliseconds(0) };
@@ -21,19 +22,21 @@ function ended({ task, rc = OCF.ok, intervalMs = 0, before }: Ran): HistoryEntry
     { ...order, intervalMs: milliseconds(intervalMs), targetRc, parameters: {} },
     {
       result: { rc, status: 'done', reason: 'a reason', output: '', ...times },
-      ...{ callId: 1, queueMs: 0, transitionKey: '1:1:0:x', before },
+      ...{ callId, queueMs: 0, transitionKey: '1:1:0:x', before },
     },
   );
 }
 
 function historyOf(...operations: readonly Ran[]): ResourceHistory | undefined {
   let history: readonly ResourceHistory[] = [];
-  for (const each of operations) history = addHistoryEntry(history, 'db', AGENT, ended(each));
+  for (const [callId, each] of operations.entries())
+    history = addHistoryEntry(history, 'db', AGENT, ended({ ...each, callId }));
   return history[0];
 }
 
 void t.test('an instance keeps its role when it reloads its parameters', (t) => {
   const promoted = { rc: OCF.promoted, intervalMs: 2000 };
+  const asPrimary = [{ task: 'promote' }, { task: 'monitor', ...promoted }];
   const rows: readonly (readonly [string, readonly Ran[], string])[] = [
     ['it was promoted', [{ task: 'start' }, { task: 'promote' }], 'promote'],
     [
@@ -43,6 +46,13 @@ void t.test('an instance keeps its role when it reloads its parameters', (t) => 
     ],
     ['it was started', [{ task: 'start' }, { task: 'monitor', intervalMs: 3000 }], 'start'],
     ['it was demoted', [{ task: 'promote' }, { task: 'demote' }], 'start'],
+    ['a probe found it promoted', [{ task: 'monitor', rc: OCF.promoted }], 'promote'],
+    ['it was demoted after a monitor', [...asPrimary, { task: 'demote' }], 'start'],
+    [
+      'it was restarted after a monitor',
+      [...asPrimary, { task: 'stop' }, { task: 'start' }],
+      'start',
+    ],
     ['its promotion failed', [{ task: 'start' }, { task: 'promote', rc: 1 }], 'start'],
     ['nothing is known', [], 'start'],
   ];

@@ -116,14 +116,22 @@ function recorded(
   return { ...action, task: isOnRecordAsPromoted(before) ? 'promote' : 'start' };
 }
 
+/**
+ * Returns true if the last operation has promoted the instance, or if a monitor has found it promoted since then. The
+ * result of an earlier monitor stays in the history after a demotion or stop, and says nothing about the present role.
+ */
 export function isOnRecordAsPromoted(history: ResourceHistory | undefined): boolean {
   if (history === undefined) return false;
   const { resource, ops } = history;
   const last = ops.find(({ id }) => id === `${resource}_last_0`);
   if (last?.task === 'promote') return !isFailedOperation(last);
-  // A monitor may have found the instance promoted.
-  const seen = ops.filter(({ id }) => id !== `${resource}_last_failure_0`);
-  return last?.task !== 'demote' && seen.some(({ rc }) => effectiveRc(rc) === OCF.promoted);
+  // A pending or lost operation has no call ID, but is later than every result.
+  return ops.some(
+    (op) =>
+      op.id !== `${resource}_last_failure_0` &&
+      effectiveRc(op.rc) === OCF.promoted &&
+      (last === undefined || (last.callId >= 0 && op.callId >= last.callId)),
+  );
 }
 
 function blankEntry(

@@ -28,6 +28,8 @@ type Left = {
   readonly hasWeakCommits?: boolean;
   readonly history?: string;
   readonly waldumpError?: string;
+  /** The history of this server, if it is on timeline 3. */
+  readonly ownHistory?: string;
 };
 
 /** Starts the server while hatwo is the primary, and returns the name of the save. */
@@ -54,6 +56,8 @@ async function savedAs(left: Left): Promise<string | undefined> {
   host.fileTexts.set(`${DATA}/PG_VERSION`, '15\n');
   if (hasLedAlone) host.fileTexts.set(`${DATA}.alone`, '1\n');
   if (left.mark !== undefined) host.fileTexts.set(`${DATA}.alone`, left.mark);
+  if (left.ownHistory !== undefined)
+    host.fileTexts.set(`${DATA}/pg_wal/00000003.history`, left.ownHistory);
   const parameters = {
     ...{ pgdata: DATA, bindir: '/pg', synchronous: String(isSynchronous) },
     CRM_meta_on_node: 'haone',
@@ -84,6 +88,11 @@ void t.test('diverged commits are always saved', async (t) => {
       `${KEPT}-unconfirmed`,
     ],
     ['the primary was restored', { ...waited, history: '1\t0/3000148\tbefore LSN\n' }, KEPT],
+    [
+      'the server was promoted by hand',
+      { ...waited, segment: '000000030000000000000003', ownHistory: PRIMARY.history },
+      KEPT,
+    ],
     ['there are none', { ...LEFT, commits: 0 }, undefined],
     ['their WAL is recycled', { ...LEFT, segment: '0000000100000000000000FF', commits: 0 }, KEPT],
     ['pg_waldump fails', { ...LEFT, commits: 0, waldumpError: 'Input/output error' }, KEPT],

@@ -224,8 +224,12 @@ async function planSave(
   }
   const directory = `${postgresMarks(world).saved}/${formatName(fork)}`;
   const alone = await readPostgresAlone(world);
+  // Commits on a timeline that the primary has never had cannot have waited for it. The mark does not show such commits
+  // if this server was promoted by hand, or has received them as a standby.
+  const isTimelineShared = remains.history.at(-1)?.timeline === fork.timeline;
   // Without synchronous replication, a standby may be the only node with commits that the lost primary acknowledged.
   const haveWaited =
+    isTimelineShared &&
     (await havePostgresCommitsWaited(world)) &&
     !hasWeakCommits &&
     (alone?.covered.includes(node) ?? true);

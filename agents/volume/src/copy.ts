@@ -22,7 +22,7 @@ import {
 } from '@holdfast/drbd';
 import { assessCopy } from './assessment.ts';
 import { findRenamedResource, rememberDevice } from './device-identity.ts';
-import { publishDiskReport } from './disk-report.ts';
+import { failedDiskReport, publishDiskReport } from './disk-report.ts';
 import { forgetDivergence } from './divergence.ts';
 import {
   bringUp,
@@ -84,7 +84,7 @@ async function runWithoutDisk(
   await tellScore(context, undefined);
   // A device that is only late gets until the first retry before the peer continues without it.
   if (record.isAbsent !== true || (await isAttachDue(context)))
-    await publishDiskReport(context, 'failed');
+    await publishDiskReport(context, failedDiskReport(record));
   return withWarnings(success, [await describeFailedDisk(context, resource, record)]);
 }
 

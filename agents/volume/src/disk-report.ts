@@ -1,17 +1,24 @@
 /** Exchanges the condition of the backing disks through a private attribute. Nodes with healthy disks publish nothing. */
 import { errorMessage, resourceIdentity } from '@holdfast/agent';
-import type { DrbdDiskTest } from '@holdfast/drbd';
+import type { DrbdDiskTest, DrbdFailedDisk } from '@holdfast/drbd';
 import type { VolumeContext } from './parameters.ts';
 
-/** A primary publishes `waiting` to have its peer test its disk and publish the result. */
-export type DiskReport = 'failed' | 'waiting' | DrbdDiskTest;
+/**
+ * A primary publishes `waiting` to have its peer test its disk and publish the result. A `superseded` disk has failed
+ * while the peer had a good copy.
+ */
+export type DiskReport = 'failed' | 'superseded' | 'waiting' | DrbdDiskTest;
 
 /** Ordered by precedence, in case there are several peers. */
-const REPORTS: readonly DiskReport[] = ['waiting', 'working', 'stalled', 'failed'];
+const REPORTS: readonly DiskReport[] = ['waiting', 'working', 'stalled', 'failed', 'superseded'];
 const PRIVATE = { isPrivate: true } as const;
 
 function attributeOf({ resource }: VolumeContext): string {
   return `volume-${resource}-disk`;
+}
+
+export function failedDiskReport(record: DrbdFailedDisk | undefined): DiskReport {
+  return record?.isSuperseded === true ? 'superseded' : 'failed';
 }
 
 /** An error is only logged, because the next monitor publishes the report again. */

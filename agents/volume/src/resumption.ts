@@ -38,9 +38,11 @@ async function readResumption(
 ): Promise<DrbdTrust | undefined> {
   const resumption = isDrbdConnected(status) ? undefined : await readNodeResumption(context);
   if (resumption === 'forced') return resumption;
+  const report = resource.hosts.length === 2 ? await readPeerDiskReport(context) : undefined;
+  // Such a disk has failed first and is not attached again, so DRBD would never compare the copies.
+  if (report === 'superseded') return 'current';
   if (await mayHaveMissedWrites(context)) return undefined;
   if (resumption === 'current') return resumption;
-  const report = resource.hosts.length === 2 ? await readPeerDiskReport(context) : undefined;
   return report === 'failed' || report === 'stalled' ? 'current' : undefined;
 }
 

@@ -14,10 +14,15 @@ import {
   isDrbdDiskLost,
   watchDrbdProgress,
 } from '@holdfast/drbd';
-import { type DiskReport, publishDiskReport, readPeerDiskReport } from './disk-report.ts';
+import {
+  type DiskReport,
+  failedDiskReport,
+  publishDiskReport,
+  readPeerDiskReport,
+} from './disk-report.ts';
 import { testDisks } from './disk-test.ts';
 import { readCopyStatus, runDrbdadm, runDrbdsetup } from './drbdadm.ts';
-import { writeFailedDisk } from './failed-disk.ts';
+import { readFailedDisk, writeFailedDisk } from './failed-disk.ts';
 import { isYielding } from './handover.ts';
 import type { VolumeContext } from './parameters.ts';
 import { scheduleReconnect } from './reconnect.ts';
@@ -129,7 +134,7 @@ async function chooseReport(
   status: DrbdStatus,
   wait: DrbdWait | undefined,
 ): Promise<DiskReport | undefined> {
-  if (status.volumes.some(isDrbdDiskLost)) return 'failed';
+  if (status.volumes.some(isDrbdDiskLost)) return failedDiskReport(await readFailedDisk(context));
   if (isStalled(context, wait)) return status.role === 'Primary' ? 'waiting' : 'stalled';
   const hasDisk = status.volumes.some(({ isClient }) => !isClient);
   if (status.role === 'Primary' || !hasDisk) return undefined;

@@ -47,7 +47,7 @@ void t.test(
     t.match(await node.perform('monitor'), { code: OCF.notRunning });
     t.match(await node.perform('start'), { code: OCF.ok });
     t.match(await node.monitor(10), LOST);
-    t.same([node.changes, node.report], [[], 'failed']);
+    t.same([node.changes, node.report], [[], 'superseded']);
     await node.perform('stop');
     t.match(await node.perform('monitor'), { code: OCF.notRunning });
     await node.perform('start');

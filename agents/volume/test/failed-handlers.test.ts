@@ -1,4 +1,5 @@
 /** Tests how the agent completes the work of DRBD's handlers, with the product's `cibadmin` on a CIB in memory. */
+import { drbdFailedDiskPath } from '@holdfast/drbd';
 import { createAgentTestHost } from '@holdfast/agent/test-host';
 import { changeChild, formatXml } from '@holdfast/cib';
 import { callTool } from '@holdfast/pacemaker-tools/test/call.js';
@@ -271,6 +272,22 @@ testEachVersion(
       t.notOk(await isForced());
       node.host.nodeAttributes.set('volume-disk-disk', new Map([['hatwo', 'failed']]));
       t.equal(await isForced(), owner === undefined);
+    }
+  },
+);
+
+testEachVersion(
+  "a disk that works again is promoted only if the peer's disk is known to have failed first",
+  async (t, version) => {
+    for (const report of ['failed', 'superseded']) {
+      const node = primary(version);
+      node.drbd.cutPower('haone', 'hatwo');
+      node.drbd.drbdadm('haone', 'up');
+      node.host.fileTexts.set(drbdFailedDiskPath('r0'), '{"reason":"I/O error"}');
+      node.host.nodeAttributes.set('volume-disk-disk', new Map([['hatwo', report]]));
+      await node.perform('promote', { CRM_meta_timeout: '10' });
+      const isForced = node.host.commands.includes('drbdadm primary --force r0');
+      t.equal(isForced, report === 'superseded', report);
     }
   },
 );

@@ -3,6 +3,7 @@ import { milliseconds, nodeId, nodeName, resourceId } from '@holdfast/base';
 import type { ControllerState } from '@holdfast/controller';
 import type { Daemon, World } from '@holdfast/world';
 import t from 'tap';
+import { noteStartByHand } from '#src/checks/absent-nodes.js';
 import { simulate } from '#src/run/simulate.js';
 import type { Scenario } from '#src/scenario/scenario.js';
 import { SMALL_SCENARIO } from './support/small-scenario.js';
@@ -156,6 +157,24 @@ function checkerAfter(scenario: Scenario, cause: (world: World) => void): string
     });
   }).violation?.checker;
 }
+
+void t.test('a node that has left may run only a service that the cluster cannot know of', (t) => {
+  const scenario: Scenario = {
+    ...SCENARIO,
+    steps: [{ atMs: 1000, kind: 'stop-daemon', node: hatwo, forMs: 55_000 }],
+  };
+  const runService = (origin: 'cluster' | 'by-hand' | 'probed') => (world: World) => {
+    world.host(hatwo).services.activate('db', true);
+    if (origin !== 'cluster') noteStartByHand(world.host(hatwo), 'db');
+    if (origin === 'probed') begin(world, hatwo, 'db', 'monitor');
+    world.emit('stepped', { node: haone, machine: machineOf(world, haone) });
+    world.host(hatwo).services.deactivate('db');
+  };
+  t.equal(checkerAfter(scenario, runService('cluster')), 'false-down');
+  t.equal(checkerAfter(scenario, runService('by-hand')), undefined);
+  t.equal(checkerAfter(scenario, runService('probed')), 'false-down');
+  t.end();
+});
 
 void t.test('a daemon must not attest that a member of its ring is down', (t) => {
   const attest = (down: readonly string[]) => (world: World) => {

@@ -14,8 +14,22 @@ import { watchesAllDisks } from './sbd.ts';
 
 const STARTED_ALONE = 'holdfast-started-alone';
 
-function isUnguarded({ services, watchdog }: Host): boolean {
-  return watchdog?.isArmed() !== true && services.active().length > 0;
+/** The services that an administrator has started, and on which the cluster has not run an operation since. */
+const unnoticed = new WeakSet<object>();
+
+/** The cluster does not monitor a stopped instance, so it cannot know of this service before its next operation. */
+export function noteStartByHand({ services }: Host, resource: string): void {
+  const service = services.get(resource);
+  if (service !== undefined) unnoticed.add(service);
+}
+
+/** Returns the active services that the cluster must know of. */
+function knownServices({ services }: Host): readonly string[] {
+  return services.active().filter((each) => !unnoticed.has(services.get(each) ?? {}));
+}
+
+function isUnguarded(host: Host): boolean {
+  return host.watchdog?.isArmed() !== true && knownServices(host).length > 0;
 }
 
 /** Reports `false-down` if a node counts as down although it runs a service or has since been part of a majority. */
@@ -24,8 +38,9 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
     cluster.nodes > 2 && cluster.arbitrator !== 'lms' && !lowersExpectedVotes(cluster);
   /** The first ring in which each daemon was quorate with a majority of the nodes. */
   const majorityRings = new WeakMap<Daemon, number>();
-  const evidenceOfLife = ({ services, daemon }: Host, ringSeq: number): string | undefined => {
-    const [active] = services.active();
+  const evidenceOfLife = (host: Host, ringSeq: number): string | undefined => {
+    const { daemon } = host;
+    const [active] = knownServices(host);
     if (active !== undefined) return `${active} is active there`;
     const hasReturned = daemon !== undefined && (majorityRings.get(daemon) ?? Infinity) < ringSeq;
     return hasReturned && needsMajority && !waivers.has('one-quorum')
@@ -43,11 +58,15 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
     // The SBD guarantee assumes that an unseen node watches the disks. One that does not must still run no service.
     const isAssumed =
       usesSbd(cluster) && !replica.sbd.has(host.name) && !watchesAllDisks(host, cluster);
-    if (isAssumed && host.services.active().length === 0) return;
+    if (isAssumed && knownServices(host).length === 0) return;
     const evidence = evidenceOfLife(host, machine.ringSeq);
     if (evidence !== undefined)
       world.report('false-down', `${node} considers ${host.name} down, but ${evidence}`);
   };
+  world.on('operation-started', ({ node, op }) => {
+    const service = world.host(node).services.get(op.resource);
+    if (service !== undefined && op.task !== 'notify') unnoticed.delete(service);
+  });
   world.on('stepped', ({ node, machine }) => {
     const { daemon } = world.host(node);
     const members = quorateMembers(world.host(node));

@@ -1,5 +1,6 @@
 /** Faults of PostgreSQL servers, and what their administrator does. */
 import { between, pick } from '@holdfast/world';
+import { noteStartByHand } from '../checks/absent-nodes.ts';
 import {
   copyData,
   createData,
@@ -156,6 +157,7 @@ function startByHand({ node, database }: Target): void {
   if (node.random.chance(1, 3)) alterSystem(node, 'synchronous_commit', "'off'");
   if (node.random.chance(1, 2)) node.files.delete(`${DATA}/standby.signal`);
   new Server(node, node.data, {}).isByHand = true;
+  noteStartByHand(node.host, database.resource);
 }
 
 /** Returns the node's server if it is a standby, and otherwise any standby. */

@@ -110,7 +110,7 @@ export class FencingChecker {
     if (objection !== undefined)
       this.#world.report('needless-fence', `${node} fences ${victim}, ${objection}`);
     const mayActAlone =
-      mayResume(this.#world.host(node)) ||
+      mayResume(this.#world.host(node), this.#cluster) ||
       this.#waivers.has('no-lone-fencing') ||
       (!waitsForAll(this.#cluster) && this.#cluster.nodes === 2) ||
       this.#cluster.arbitrator === 'lms';

@@ -165,7 +165,7 @@ class CountChecker {
       waitsForAll(this.#cluster) &&
       members.length < awaited &&
       !members.some(({ info }) => info.isQuorate) &&
-      !mayResume(this.#world.host(machine.name));
+      !mayResume(this.#world.host(machine.name), this.#cluster);
     if (isWaiting) return 'has quorum before all nodes have been present';
     if (config.twoNode || 2 * (members.length + deviceVotes(quorum)) > expectedVotes)
       return undefined;
@@ -178,8 +178,7 @@ class CountChecker {
     const breaksTies = 'auto_tie_breaker' in this.#cluster.quorum;
     const hasMajority = 2 * (members.length + deviceVotes(quorum)) > expectedVotes;
     const isPlain = !breaksTies && !lowersExpectedVotes(this.#cluster);
-    const mayWait = waitsForAll(this.#cluster) || config.isWaitImplied === true;
-    if (isPlain && !mayWait && !this.#waivers.has('one-quorum'))
+    if (isPlain && !waitsForAll(this.#cluster) && !this.#waivers.has('one-quorum'))
       return hasMajority ? 'has a majority, but no quorum' : undefined;
     if (this.#cluster.nodes === 2 || config.device !== undefined) return undefined;
     return this.#keepsQuorum(quorum, breaksTies)

@@ -259,9 +259,11 @@ export function isPlainPair({
   return nodes === 2 && arbitrator === undefined;
 }
 
-/** Returns true if `wait_for_all` is in effect. It is the default of a pair without an arbitrator. */
+/** Returns true if `wait_for_all` is in effect. It is the default of every pair, and of the options that lower the votes. */
 export function waitsForAll(cluster: ClusterDesign): boolean {
-  return (cluster.quorum['wait_for_all'] ?? (isPlainPair(cluster) ? '1' : '0')) === '1';
+  const written = cluster.quorum['wait_for_all'];
+  const isImplied = cluster.nodes === 2 || lowersExpectedVotes(cluster);
+  return written === undefined ? isImplied : written === '1';
 }
 
 /** Returns true if the quorum options let less than half of the configured nodes continue. */

@@ -7,7 +7,7 @@ import { leftActiveWarnings } from '@holdfast/controller';
 import type { NodeMachine } from '@holdfast/node';
 import type { Daemon, Host, World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
-import { type ClusterDesign, lowersExpectedVotes } from '../scenario/scenario.ts';
+import { type ClusterDesign, isMajority, lowersExpectedVotes } from '../scenario/scenario.ts';
 import { quorateMembers } from './quorum.ts';
 import { usesSbd } from '../cluster/sbd.ts';
 import { watchesAllDisks } from './sbd.ts';
@@ -52,7 +52,7 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
     const { daemon } = world.host(node);
     const members = quorateMembers(world.host(node));
     if (daemon === undefined || members === undefined) return;
-    if (2 * members.length > cluster.nodes && !majorityRings.has(daemon))
+    if (isMajority(cluster, members) && !majorityRings.has(daemon))
       majorityRings.set(daemon, machine.ringSeq);
     if (waivers.has('one-owner')) return;
     for (const host of world.hosts)

@@ -8,9 +8,11 @@ import type { World } from '@holdfast/world';
 import { arbitratorTimeoutMs } from '../cluster/corosync-conf.ts';
 import {
   type ClusterDesign,
+  isMajority,
   isPlainPair,
   nodeNames,
   type Step,
+  votesOf,
   waitsForAll,
 } from '../scenario/scenario.ts';
 import { TICKET_ACTIONS } from '../steps/ticket-actions.ts';
@@ -128,9 +130,11 @@ export class AvailabilityChecker {
       return undefined;
     if (fencesBack(cluster) && ['split', 'isolate'].includes(kind)) return [all];
     if (isPlainPair(cluster) && !waitsForAll(cluster)) return undefined;
-    if (NODE_FAILURES.includes(kind)) return [[node]];
+    const others = all.filter((each) => each !== node);
+    const isVital = cluster.votes !== undefined && !isMajority(cluster, others);
+    if (NODE_FAILURES.includes(kind)) return isVital ? undefined : [[node]];
     if (kind !== 'split' && kind !== 'isolate') return undefined;
-    const sides = kind === 'split' ? groups : [[node], all.filter((each) => each !== node)];
+    const sides = kind === 'split' ? groups : [[node], others];
     episode.survivors = this.#forecastSurvivors(sides);
     return this.#costOfSplit(sides, episode);
   }
@@ -147,9 +151,8 @@ export class AvailabilityChecker {
 
   #costOfSplit(sides: readonly (readonly string[])[], episode: Episode): Episode['affordable'] {
     const cluster = this.#cluster;
-    const all = nodeNames(cluster);
     if (isPlainPair(cluster)) return this.#costOfPairSplit(sides, episode);
-    const minority = sides.filter((side) => 2 * side.length < all.length);
+    const minority = sides.filter((side) => 2 * votesOf(cluster, side) < votesOf(cluster));
     if (cluster.arbitrator === 'lms') return sides;
     if (minority.length > 0) return minority;
     return cluster.arbitrator !== undefined || 'auto_tie_breaker' in cluster.quorum

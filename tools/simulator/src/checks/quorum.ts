@@ -7,6 +7,7 @@ import {
   isFencedByWatchdog,
   isPlainPair,
   lowersExpectedVotes,
+  votesOf,
   waitsForAll,
 } from '../scenario/scenario.ts';
 
@@ -55,7 +56,7 @@ export function watchPartitions(
  * Reports `divided-quorum` if a node remains quorate although the members that it has just lost are a majority of the
  * votes that they expect. If those members are running and can reach each other, there are two quorate partitions.
  */
-function watchLostMajorities(world: World, waivers: Waivers): void {
+function watchLostMajorities(world: World, cluster: ClusterDesign, waivers: Waivers): void {
   type Count = { readonly members: readonly number[]; readonly expectedVotes: number };
   const quorateCounts = new WeakMap<Daemon, Count>();
   world.on('stepped', ({ node, machine: { quorum } }) => {
@@ -72,7 +73,7 @@ function watchLostMajorities(world: World, waivers: Waivers): void {
     quorateCounts.set(daemon, { members: staying, expectedVotes: quorum.expectedVotes });
     if (previous === undefined || waivers.has('one-quorum')) return;
     const lost = previous.members.filter((id) => !members.some((member) => member === id));
-    if (2 * lost.length > previous.expectedVotes)
+    if (2 * votesOf(cluster, lost) > previous.expectedVotes)
       world.report(
         'divided-quorum',
         `${node} is quorate in partition ${members.join(' ')}, but ${lost.join(' ')} have a majority of ${previous.expectedVotes} expected votes`,
@@ -89,7 +90,7 @@ export function watchQuorum(world: World, cluster: ClusterDesign, waivers: Waive
     if (waivers.has('one-quorum') && isFencedByWatchdog(cluster))
       waivers.waive('one-owner', `${text} after an override of quorum`);
   });
-  if (lowersExpectedVotes(cluster)) watchLostMajorities(world, waivers);
+  if (lowersExpectedVotes(cluster)) watchLostMajorities(world, cluster, waivers);
   if (cluster.arbitrator === undefined) return;
   watchPartitions(world, votedMembers, (partitions) => {
     world.report('two-quorate-parts', `${partitions} both count the arbitrator's vote`);

@@ -4,6 +4,7 @@ import type { OwnershipLimit, World } from '@holdfast/world';
 import { usesSbd } from '../cluster/sbd.ts';
 import {
   type ClusterDesign,
+  hasLastManStanding,
   isFencedByWatchdog,
   isPlainPair,
   waitsForAll,
@@ -60,7 +61,7 @@ export function watchRecovery(
 function allowsTwoQuorums(cluster: ClusterDesign): boolean {
   return (
     isPlainPair(cluster) ||
-    (cluster.nodes >= 5 && 'last_man_standing' in cluster.quorum && !waitsForAll(cluster))
+    (cluster.nodes >= 5 && hasLastManStanding(cluster) && !waitsForAll(cluster))
   );
 }
 

@@ -5,7 +5,7 @@
 import type { ControllerState } from '@holdfast/controller';
 import type { Daemon, Host, World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
-import { type ClusterDesign, isPlainPair } from '../scenario/scenario.ts';
+import { type ClusterDesign, isMajority, isPlainPair } from '../scenario/scenario.ts';
 import { quorateMembers, watchPartitions } from './quorum.ts';
 
 type JoiningView = ControllerState['view'] & { readonly kind: 'joining' };
@@ -21,7 +21,7 @@ export function watchTerms(world: World, cluster: ClusterDesign, waivers: Waiver
   world.on('stepped', ({ node, machine }) => {
     const { view, store } = machine.controller;
     if (view.kind !== 'agreed' || !view.authoritative || termsByRing.has(view.ringSeq)) return;
-    if (2 * view.members.length <= cluster.nodes || waivers.has('one-quorum')) return;
+    if (!isMajority(cluster, view.members) || waivers.has('one-quorum')) return;
     for (const [ringSeq, term] of termsByRing)
       if (ringSeq < view.ringSeq && term >= store.term)
         world.report(

@@ -5,7 +5,13 @@
 import type { NodeMachine } from '@holdfast/node';
 import type { Daemon, World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
-import { type ClusterDesign, lowersExpectedVotes, waitsForAll } from '../scenario/scenario.ts';
+import {
+  type ClusterDesign,
+  hasLastManStanding,
+  lowersExpectedVotes,
+  votesOf,
+  waitsForAll,
+} from '../scenario/scenario.ts';
 import { mayResume } from './resuming.ts';
 
 type Quorum = NodeMachine['quorum'];
@@ -76,8 +82,8 @@ class CountChecker {
     this.#world = world;
     this.#cluster = cluster;
     this.#waivers = waivers;
-    const { last_man_standing: isOn, last_man_standing_window: windowMs = 10_000 } = cluster.quorum;
-    this.#windowMs = isOn === '1' ? Number(windowMs) : Infinity;
+    const { last_man_standing_window: windowMs = 10_000 } = cluster.quorum;
+    this.#windowMs = hasLastManStanding(cluster) ? Number(windowMs) : Infinity;
   }
 
   check(daemon: Daemon, previous: Count | undefined): void {
@@ -133,7 +139,7 @@ class CountChecker {
 
   #whyNotExpected(quorum: Quorum, before: Count | undefined): string | undefined {
     const { expectedVotes, config } = quorum;
-    const all = this.#cluster.nodes + (config.device?.votes ?? 0);
+    const all = votesOf(this.#cluster) + (config.device?.votes ?? 0);
     const wanted = before?.expectedVotes ?? this.#agreedVotes(quorum);
     const isRight = expectedVotes === wanted || this.#isLoweredRightly(quorum, wanted);
     return isRight && expectedVotes <= all
@@ -142,19 +148,23 @@ class CountChecker {
   }
 
   /** Returns the votes that a new ring must expect. Only quorate members may pass on a lowered number. */
-  #agreedVotes({ members, config }: Quorum): number {
+  #agreedVotes(quorum: Quorum): number {
+    const { members, config } = quorum;
     const quorate = members.filter(({ info }) => info.isQuorate);
     const offered = (quorate.length > 0 ? quorate : members).map(({ info }) => info.expectedVotes);
     const mayBeLower = lowersExpectedVotes(this.#cluster) || this.#waivers.has('one-quorum');
     const least = quorate.length === 0 || !mayBeLower ? config.expectedVotes : 0;
-    return Math.max(members.length + (config.device?.votes ?? 0), least, ...offered);
+    return Math.max(this.#present(quorum) + (config.device?.votes ?? 0), least, ...offered);
   }
 
   #isLoweredRightly(quorum: Quorum, from: number): boolean {
     const { members, expectedVotes, leavers, ringSeq, isQuorate } = quorum;
     const ageMs = this.#world.now() - (this.#countedAt.get(ringSeq) ?? 0);
     const isShrunk = ageMs >= this.#windowMs && expectedVotes === members.length;
-    const floor = Math.max(Number(this.#cluster.quorum['expected_votes']), from - leavers.size);
+    const floor = Math.max(
+      Number(this.#cluster.quorum['expected_votes']),
+      from - votesOf(this.#cluster, [...leavers]),
+    );
     return isQuorate && (isShrunk || (expectedVotes < from && expectedVotes >= floor));
   }
 
@@ -163,20 +173,21 @@ class CountChecker {
     const awaited = config.device === undefined ? expectedVotes : this.#cluster.nodes;
     const isWaiting =
       waitsForAll(this.#cluster) &&
-      members.length < awaited &&
+      this.#present(quorum) < awaited &&
       !members.some(({ info }) => info.isQuorate) &&
       !mayResume(this.#world.host(machine.name));
     if (isWaiting) return 'has quorum before all nodes have been present';
-    if (config.twoNode || 2 * (members.length + deviceVotes(quorum)) > expectedVotes)
-      return undefined;
+    if (config.twoNode || this.#hasMajority(quorum)) return undefined;
     if (!('auto_tie_breaker' in this.#cluster.quorum)) return 'has quorum without a majority';
+    const oddVote = this.#cluster.votes === undefined ? 1 : 0;
+    if (2 * this.#present(quorum) + oddVote < expectedVotes) return 'wins a tie with too few votes';
     return this.#hasTieBreaker(quorum) === false ? 'wins a tie without the tie-breaker' : undefined;
   }
 
   #whyQuorate(quorum: Quorum): string | undefined {
-    const { members, expectedVotes, config } = quorum;
+    const { config } = quorum;
     const breaksTies = 'auto_tie_breaker' in this.#cluster.quorum;
-    const hasMajority = 2 * (members.length + deviceVotes(quorum)) > expectedVotes;
+    const hasMajority = this.#hasMajority(quorum);
     const isPlain = !breaksTies && !lowersExpectedVotes(this.#cluster);
     const mayWait = waitsForAll(this.#cluster) || config.isWaitImplied === true;
     if (isPlain && !mayWait && !this.#waivers.has('one-quorum'))
@@ -187,13 +198,26 @@ class CountChecker {
       : undefined;
   }
 
-  /** With an odd number of votes and a tie-breaker, a majority without the tie-breaker may have to give way. */
+  /** With an odd number of equal votes and a tie-breaker, a majority without the tie-breaker may have to give way. */
   #keepsQuorum(quorum: Quorum, breaksTies: boolean): boolean {
-    const { members, expectedVotes } = quorum;
+    const { expectedVotes } = quorum;
     if (commonQuorateRing(quorum) === undefined) return false;
     if (breaksTies && this.#hasTieBreaker(quorum) === true)
-      return 2 * members.length >= expectedVotes;
-    return 2 * members.length > expectedVotes && (!breaksTies || expectedVotes % 2 === 0);
+      return 2 * this.#present(quorum) >= expectedVotes;
+    const hasOddTies = breaksTies && expectedVotes % 2 === 1 && this.#cluster.votes === undefined;
+    return this.#hasMajority(quorum) && !hasOddTies;
+  }
+
+  #present({ members }: Quorum): number {
+    const ids = members.map(({ id }) => id);
+    return votesOf(this.#cluster, ids);
+  }
+
+  /** With `master_wins`, the arbitrator's vote is as good as a majority. */
+  #hasMajority(quorum: Quorum): boolean {
+    const granted = deviceVotes(quorum);
+    if (granted > 0 && this.#cluster.hasMasterWins === true) return true;
+    return 2 * (this.#present(quorum) + granted) > quorum.expectedVotes;
   }
 
   /** Returns undefined if the members come from different rings. */

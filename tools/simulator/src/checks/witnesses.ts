@@ -6,7 +6,7 @@ import type { NodeId, NodeName } from '@holdfast/base';
 import { isCibNodeDown } from '@holdfast/cib';
 import type { ControllerState } from '@holdfast/controller';
 import type { Daemon, Host, World } from '@holdfast/world';
-import { type ClusterDesign, lowersExpectedVotes } from '../scenario/scenario.ts';
+import { type ClusterDesign, isMajority, lowersExpectedVotes } from '../scenario/scenario.ts';
 
 type JoiningView = ControllerState['view'] & { readonly kind: 'joining' };
 
@@ -37,11 +37,13 @@ export function watchWitnesses(world: World, cluster: ClusterDesign): void {
 }
 
 /** A list that was kept across a reboot counts only next to a member that has not rebooted. */
-function countWitnesses(offers: JoiningView['offers'], name: NodeName): number {
-  const all = [...offers.values()].map(({ testimony }) => testimony);
+function witnessesOf(offers: JoiningView['offers'], name: NodeName): readonly NodeId[] {
+  const all = [...offers].map(([id, { testimony }]) => ({ id, ...testimony }));
   const live = all.filter((each) => each.down.includes(name));
-  if (live.length === 0 || all.some((each) => each.remembered === undefined)) return live.length;
-  return all.filter((each) => live.includes(each) || each.remembered?.down.includes(name)).length;
+  const isOnlyLive = live.length === 0 || all.some((each) => each.remembered === undefined);
+  return all
+    .filter((each) => live.includes(each) || (!isOnlyLive && each.remembered?.down.includes(name)))
+    .map(({ id }) => id);
 }
 
 class WitnessChecker {
@@ -111,11 +113,11 @@ class WitnessChecker {
   ): void {
     const isDown = isCibNodeDown(controller.replica.nodes.get(name));
     if (!isDown && !this.#isNewlyListed(host, controller, name)) return;
-    const witnesses = countWitnesses(offers, name);
-    const isMajority = 2 * witnesses > this.#cluster.nodes && !lowersExpectedVotes(this.#cluster);
-    if (witnesses < offers.size && !isMajority)
+    const witnesses = witnessesOf(offers, name);
+    const isEnough = isMajority(this.#cluster, witnesses) && !lowersExpectedVotes(this.#cluster);
+    if (witnesses.length < offers.size && !isEnough)
       this.#report(
-        `${host.name} accepts that ${name} is down, although only ${witnesses} of ${offers.size} members attest that`,
+        `${host.name} accepts that ${name} is down, although only ${witnesses.length} of ${offers.size} members attest that`,
       );
   }
 

@@ -8,7 +8,7 @@ import {
   ringConfig,
 } from '@holdfast/node-settings';
 import type { DaemonSettings } from '@holdfast/world';
-import { type ClusterDesign, isPlainPair, nodeNames } from '../scenario/scenario.ts';
+import { type ClusterDesign, isPlainPair, nodeNames, votesOf } from '../scenario/scenario.ts';
 
 /** Returns `quorum.device.timeout`. The default is short, so that the arbitrator drops a silent node quickly. */
 export function arbitratorTimeoutMs(cluster: ClusterDesign): number {
@@ -43,6 +43,7 @@ function deviceSection(cluster: ClusterDesign): string[] {
   const values = {
     model: 'net',
     ...(arbitrator === 'ffsplit' && { votes: 1 }),
+    ...(cluster.hasMasterWins === true && { master_wins: 1 }),
     timeout: arbitratorTimeoutMs(cluster),
     sync_timeout: 4 * arbitratorTimeoutMs(cluster),
   };
@@ -66,7 +67,8 @@ export function corosyncConfText(cluster: ClusterDesign, addresses?: Addresses):
       (_, link) =>
         [`ring${link}_addr`, `10.0.${link}.${addresses?.get(name) ?? index + 1}`] as const,
     );
-    return section('node', { name, nodeid: index + 1, ...Object.fromEntries(links) });
+    const votes = cluster.votes && { quorum_votes: votesOf(cluster, [name]) };
+    return section('node', { name, nodeid: index + 1, ...votes, ...Object.fromEntries(links) });
   });
   const quorum = {
     provider: 'corosync_votequorum',

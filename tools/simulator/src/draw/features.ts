@@ -5,11 +5,13 @@ import {
   type ClusterDesign,
   CONSTRAINT_FORMS,
   FENCE_AGENT_KINDS,
+  hasArbitrator,
   isPlainPair,
   LINKED_ADDRESS,
   nodeNames,
   type ResourceDesign,
   TICKET_LOSS_POLICIES,
+  votesOf,
 } from '../scenario/scenario.ts';
 import { withImpliedLevels } from './by-hand.ts';
 
@@ -85,6 +87,18 @@ function neighborProbes(random: Prng, cluster: ClusterDesign): Partial<ClusterDe
   );
 }
 
+/** No node gets a majority of its own. With an odd number of votes, the tie-breaker requires `wait_for_all`. */
+function unequalVotes(random: Prng, cluster: ClusterDesign): Partial<ClusterDesign> | false {
+  if (cluster.nodes < 3 || cluster.arbitrator !== undefined) return false;
+  const heavy = random.below(cluster.nodes);
+  const votes = nodeNames(cluster).map((_, index) =>
+    index === heavy ? between(random, 2, cluster.nodes - 1) : pick(random, [1, 1, 2]),
+  );
+  const isOdd = votesOf({ ...cluster, votes }) % 2 === 1;
+  const waiting = isOdd && 'auto_tie_breaker' in cluster.quorum && { wait_for_all: '1' };
+  return { votes, quorum: { ...cluster.quorum, ...waiting } };
+}
+
 const FEATURES = {
   'hot-standby': { oneIn: 5, draw: hotStandby },
   'client-links': { oneIn: 8, draw: clientLinks },
@@ -100,6 +114,21 @@ const FEATURES = {
   ticket: {
     oneIn: 8,
     draw: (random) => ({ ticketLossPolicy: pick(random, TICKET_LOSS_POLICIES) }),
+  },
+  'unequal-votes': { oneIn: 4, draw: unequalVotes },
+  'master-wins': {
+    oneIn: 6,
+    draw: (_, cluster) => hasArbitrator(cluster) && { hasMasterWins: true },
+  },
+  'failure-retry': {
+    oneIn: 5,
+    draw: (random, { resourceDefaults }) => ({
+      resourceDefaults: {
+        ...resourceDefaults,
+        'migration-threshold': pick(random, ['1', '1', '2', '3']),
+        'failure-retry': `${between(random, 5, 40)}s`,
+      },
+    }),
   },
   arbitration: { oneIn: 2, draw: arbitration },
   'fence-agents': {

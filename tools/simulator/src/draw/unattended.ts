@@ -142,6 +142,8 @@ const LAST_EPISODES = [movedCords, deadNode, deadNode];
 
 /** These features need an operator, or would change what the episodes rely on. */
 const OMITTED_FEATURES = {
+  'unequal-votes': false,
+  'failure-retry': false,
   ...{ 'client-links': false, 'service-check': false, ticket: false, arbitration: false },
   ...{ 'fence-agents': false, 'neighbor-probes': false, drilled: false, meters: false },
 };

@@ -24,6 +24,7 @@ import {
   type Step,
   TICKET,
   topIdOf,
+  votesOf,
 } from './scenario.ts';
 
 export const SELECTORS = ['@dc', '@owner', '@actor', '@other'];
@@ -75,7 +76,7 @@ function fieldRules(cluster: ClusterDesign): Readonly<Record<string, FieldRules>
     memberships: { hasGroups: true },
     ...Object.fromEntries(TIMED_KINDS.map((kind) => [kind, TIME])),
     'client-flap': { value: optional({ from: 1, to: 100 }) },
-    'expect-votes': { value: optional({ from: 1, to: cluster.nodes }) },
+    'expect-votes': { value: optional({ from: 1, to: votesOf(cluster) }) },
     'move-cords': { value: optional(among('on', 'off', 'one')) },
     degrade: { value: { from: 0, to: 1000 } },
     'fail-element': { target: among(...elements.map(({ name }) => name)) },
@@ -156,6 +157,8 @@ function* clusterProblems(cluster: ClusterDesign): Problems {
   );
   if ((isFencedByWatchdog(cluster) || usesSbd(cluster)) && cluster.watchdogMs === undefined)
     yield `cluster/fencing is "${cluster.fencing}", which needs watchdogs; add cluster/watchdogMs`;
+  if (cluster.votes?.every((each) => each === 1) === true)
+    yield 'cluster/votes gives every node one vote, which is the default; remove it';
   if (cluster.heuristics !== undefined && cluster.arbitrator === undefined)
     yield `cluster/heuristics is "${cluster.heuristics}", which needs an arbitrator; add cluster/arbitrator`;
   for (const [section, table] of [

@@ -93,6 +93,8 @@ const CLUSTER = object(
     ...{
       arbitrator: { enum: ['ffsplit', 'lms', '2nodelms'] },
       arbitratorOptions: OPTIONS,
+      votes: { type: 'array', items: integer(1, 100) },
+      hasMasterWins: FLAG,
       heuristics: { enum: ['on', 'sync'] },
       watchdogMs: integer(1000, DAY_MS),
       arbitratorTimeoutMs: integer(1000, 200_000),

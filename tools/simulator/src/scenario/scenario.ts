@@ -100,6 +100,10 @@ export type ClusterDesign = {
   readonly links: number;
   /** The options in the `quorum` section of corosync.conf, such as `wait_for_all`. */
   readonly quorum: Readonly<Record<string, string>>;
+  /** The `quorum_votes` of each node, of which at least one is more than 1. By default, every node has one vote. */
+  readonly votes?: readonly number[];
+  /** Whether `quorum.device.master_wins` is set. */
+  readonly hasMasterWins?: boolean;
   readonly arbitrator?: 'ffsplit' | 'lms' | '2nodelms';
   /** Further options in the section `quorum.device.net`, such as `tie_breaker`. */
   readonly arbitratorOptions?: Readonly<Record<string, string>>;
@@ -227,6 +231,26 @@ export function nodeNames({ nodes }: Pick<ClusterDesign, 'nodes'>): readonly str
   return NODE_NAMES.slice(0, nodes);
 }
 
+/** Returns the votes of the nodes, which are given by ID or by name. The default is all nodes. */
+export function votesOf(
+  cluster: Pick<ClusterDesign, 'nodes' | 'votes'>,
+  nodes: readonly (number | string)[] = nodeNames(cluster),
+): number {
+  const indexOf = (node: number | string): number =>
+    typeof node === 'number' ? node - 1 : nodeNames(cluster).indexOf(node);
+  return nodes.reduce<number>((sum, node) => sum + (cluster.votes?.[indexOf(node)] ?? 1), 0);
+}
+
+/** Returns true if the nodes have more than half of the votes of all nodes. */
+export function isMajority(cluster: ClusterDesign, nodes: readonly (number | string)[]): boolean {
+  return 2 * votesOf(cluster, nodes) > votesOf(cluster);
+}
+
+/** `last_man_standing` is disabled if the votes are unequal. */
+export function hasLastManStanding({ quorum, votes }: ClusterDesign): boolean {
+  return 'last_man_standing' in quorum && votes === undefined;
+}
+
 export function primitivesOf({ id, kind }: ResourceDesign): readonly string[] {
   return kind === 'group' ? [`${id}-1`, `${id}-2`] : [id];
 }
@@ -265,6 +289,6 @@ export function waitsForAll(cluster: ClusterDesign): boolean {
 }
 
 /** Returns true if the quorum options let less than half of the configured nodes continue. */
-export function lowersExpectedVotes({ quorum }: ClusterDesign): boolean {
-  return 'last_man_standing' in quorum || 'allow_downscale' in quorum;
+export function lowersExpectedVotes(cluster: ClusterDesign): boolean {
+  return hasLastManStanding(cluster) || 'allow_downscale' in cluster.quorum;
 }

@@ -91,6 +91,8 @@ function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Itera
     'missesPauses',
     'hasNoTopology',
     'heuristics',
+    'votes',
+    'hasMasterWins',
     'ticketLossPolicy',
   ])
     if (key in cluster) yield without(cluster, key);

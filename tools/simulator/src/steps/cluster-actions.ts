@@ -2,6 +2,7 @@
 import { between, type Host, pick, withRelease, type World } from '@holdfast/world';
 import { daemonSettings } from '../cluster/corosync-conf.ts';
 import { OPERATOR_USER } from '../run/operator.ts';
+import { votesOf } from '../scenario/scenario.ts';
 import { send } from './configuration-actions.ts';
 import { startDaemonAfterward } from './host-faults.ts';
 import {
@@ -92,8 +93,8 @@ function quorumOverride(kind: 'unblock' | 'expect'): StepKind {
     causes: AFTER_LOSS,
     methods: [`quorum.${kind}`],
     draw: ({ random, cluster }) =>
-      random.chance(1, 4) ? { value: String(between(random, 1, cluster.nodes)) } : {},
-    apply: ({ world, operator, peer, waivers, durability, step }) => {
+      random.chance(1, 4) ? { value: String(between(random, 1, votesOf(cluster))) } : {},
+    apply: ({ world, cluster, operator, peer, waivers, durability, step }) => {
       const terminal = operator.terminal(peer);
       const members = membersIfAlone(world, terminal);
       if (terminal?.daemon === undefined || (members ?? step.value) === undefined) return;
@@ -105,7 +106,8 @@ function quorumOverride(kind: 'unblock' | 'expect'): StepKind {
       }
       for (const { name } of world.hosts.filter((host) => members?.includes(host) === false))
         world.emit('confirmed-off', { node: name, at: world.now() });
-      const votes = Number(step.value ?? members?.length);
+      const present = members?.map(({ id }) => id);
+      const votes = Number(step.value ?? votesOf(cluster, present));
       if (kind === 'unblock') operator.send(terminal, 'quorum unblock', { kind });
       else operator.send(terminal, `quorum expected ${votes}`, { kind, votes });
     },

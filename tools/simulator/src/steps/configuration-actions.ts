@@ -8,6 +8,7 @@ import { OPERATOR_USER } from '../run/operator.ts';
 import {
   type ClusterDesign,
   isFencedByWatchdog,
+  isMajority,
   isPromotable,
   type Step,
   topIdOf,
@@ -147,23 +148,23 @@ function rename({ world, cluster }: Action, isOn: boolean): CibEdit {
 }
 
 function setPolicy(action: Action, value: string): void {
-  const { world, cluster, operator, peer, waivers } = action;
+  const { cluster, operator, peer, waivers } = action;
   const terminal = operator.terminal(peer);
   if (terminal === undefined) return;
   if (value === 'ignore') waivers.waive('no-lone-fencing', 'quorum is ignored');
-  const check = (storedOn: number): void => {
-    if (value === 'ignore' && isFencedByWatchdog(cluster) && 2 * storedOn <= world.hosts.length)
+  const check = (storedOn: readonly (number | string)[]): void => {
+    if (value === 'ignore' && isFencedByWatchdog(cluster) && !isMajority(cluster, storedOn))
       waivers.waive('one-owner', 'quorum is ignored in a partition without a majority');
   };
   const view = terminal.daemon?.node.controller.view;
-  check(view?.kind === 'agreed' ? view.members.length : 0);
+  check(view?.kind === 'agreed' ? view.members : []);
   operator.edit(
     terminal,
     `no-quorum-policy=${value}`,
     (cib) => setCibClusterProperty(cib, 'no-quorum-policy', value),
     {
       onAnswer: (answer) => {
-        check(answer.kind === 'receipt' ? answer.receipt.storedOn.length : 0);
+        check(answer.kind === 'receipt' ? answer.receipt.storedOn : []);
       },
     },
   );

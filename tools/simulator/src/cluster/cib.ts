@@ -14,6 +14,7 @@ import {
 } from '../scenario/scenario.ts';
 import { colocationElement, orderElement } from './constraint-forms.ts';
 import { delayProperties } from './delays.ts';
+import { hasFenceForm, SPARE_DEVICE } from './fence-forms.ts';
 import { deviceParameters, fencingLevels } from './fencing.ts';
 
 type Values = Readonly<Record<string, string>>;
@@ -118,12 +119,29 @@ function agentOf(id: string, { fenceAgents = 'plugin', sbdStyle }: ClusterDesign
   return agents[fenceAgents][id.startsWith('bmc') ? 0 : 1];
 }
 
-function deviceElement(id: string, type: string, parameters: Values): XmlElement {
-  return newXmlElement(
-    'primitive',
-    { id, class: 'stonith', type },
-    nvSet('instance_attributes', `${id}-attributes`, parameters),
-  );
+function deviceElement(
+  id: string,
+  type: string,
+  parameters: Values,
+  meta: Values = {},
+): XmlElement {
+  return newXmlElement('primitive', { id, class: 'stonith', type }, [
+    ...nvSet('meta_attributes', `${id}-meta`, meta),
+    ...nvSet('instance_attributes', `${id}-attributes`, parameters),
+  ]);
+}
+
+/** The spare device is stopped, has an invalid host check, or belongs to a node of another cluster. */
+function spareDevices(cluster: ClusterDesign): XmlElement[] {
+  const all = { pcmk_host_list: nodeNames(cluster).join() };
+  const forms: Readonly<Record<string, readonly [parameters: Values, meta?: Values]>> = {
+    'spare-stopped': [all, { 'target-role': 'Stopped' }],
+    'spare-invalid': [{ ...all, pcmk_host_check: 'static' }],
+    'spare-foreign': [{ pcmk_host_list: 'haone-old;hatwo2' }],
+  };
+  return Object.entries(forms)
+    .filter(([name]) => hasFenceForm(cluster, name))
+    .map(([, values]) => deviceElement(SPARE_DEVICE, 'fence_virsh', ...values));
 }
 
 export function resourcesElement(cluster: ClusterDesign): XmlElement {
@@ -131,6 +149,7 @@ export function resourcesElement(cluster: ClusterDesign): XmlElement {
     ...[...deviceParameters(cluster)].map(([id, parameters]) =>
       deviceElement(id, agentOf(id, cluster), parameters),
     ),
+    ...spareDevices(cluster),
     ...cluster.resources.map((resource) => resourceElement(resource, cluster)),
     ...(cluster.ticketLossPolicy === undefined
       ? []
@@ -171,6 +190,24 @@ export function constraintsElement(cluster: ClusterDesign): XmlElement {
   ]);
 }
 
+function levelTarget(cluster: ClusterDesign, target: string): Values {
+  if (hasFenceForm(cluster, 'level-patterns')) return { 'target-pattern': `${target.slice(1)}$` };
+  return hasFenceForm(cluster, 'level-attributes')
+    ? { 'target-attribute': 'rack', 'target-value': `rack-${target}` }
+    : { target };
+}
+
+function nodeElements(cluster: ClusterDesign): XmlElement[] {
+  const hasRacks = hasFenceForm(cluster, 'level-attributes');
+  return nodeNames(cluster).map((uname, index) =>
+    newXmlElement(
+      'node',
+      { id: String(index + 1), uname },
+      nvSet('instance_attributes', `nodes-${index + 1}`, hasRacks ? { rack: `rack-${uname}` } : {}),
+    ),
+  );
+}
+
 function topologyElements(cluster: ClusterDesign): XmlElement[] {
   const levels = nodeNames(cluster).flatMap((target) => {
     const own = fencingLevels(cluster, target);
@@ -178,34 +215,36 @@ function topologyElements(cluster: ClusterDesign): XmlElement[] {
       const devices = level.map(({ id }) => id).join();
       return newXmlElement('fencing-level', {
         id: `${target}-${index + 1}`,
-        target,
+        ...levelTarget(cluster, target),
         index: String(index + 1),
         devices,
       });
     });
   });
   if (cluster.hasNoTopology === true) return [];
+  // Only the index of a level determines its turn.
+  if (cluster.fenceForms !== undefined) levels.reverse();
   return levels.length === 0 ? [] : [newXmlElement('fencing-topology', {}, levels)];
 }
 
 export function cibElement(cluster: ClusterDesign): XmlElement {
   const { delay, watchdogMs = 0 } = cluster;
+  const watchdogWait = hasFenceForm(cluster, 'shortest-watchdog-wait')
+    ? '-1'
+    : `${2 * watchdogMs}ms`;
   const properties = {
     ...{ 'stonith-enabled': 'true', 'stonith-timeout': '20s', 'no-quorum-policy': 'stop' },
-    ...(isFencedByWatchdog(cluster) && { 'stonith-watchdog-timeout': `${2 * watchdogMs}ms` }),
+    ...(isFencedByWatchdog(cluster) && { 'stonith-watchdog-timeout': watchdogWait }),
     ...delayProperties(delay),
     ...cluster.properties,
   };
-  const nodes = nodeNames(cluster).map((uname, index) =>
-    newXmlElement('node', { id: String(index + 1), uname }),
-  );
   const configuration = newXmlElement('configuration', {}, [
     newXmlElement(
       'crm_config',
       {},
       nvSet('cluster_property_set', 'cib-bootstrap-options', properties),
     ),
-    newXmlElement('nodes', {}, nodes),
+    newXmlElement('nodes', {}, nodeElements(cluster)),
     resourcesElement(cluster),
     constraintsElement(cluster),
     ...topologyElements(cluster),

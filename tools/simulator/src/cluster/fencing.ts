@@ -3,6 +3,7 @@ import type { Plug, Route, Wiring, WiringElement } from '@holdfast/world';
 import { ARBITRATOR } from '@holdfast/world';
 import { type ClusterDesign, isFencedByWatchdog, nodeNames } from '../scenario/scenario.ts';
 import { delayParameters } from './delays.ts';
+import { writtenParameters } from './fence-forms.ts';
 import { sbdParameters, sbdWiring, usesSbd } from './sbd.ts';
 
 /** A device as one node sees it. Several nodes may share a device. */
@@ -82,6 +83,17 @@ export function deviceParameters(
   for (const [id, parameters] of devices)
     if (delay?.style === 'range' && id.endsWith(delay.node))
       parameters['pcmk_delay_max'] = `${delay.ms + DELAY_RANGE_MS}ms`;
+  const plugs = cluster.fenceForms === undefined ? [] : clusterWiring(cluster).plugs;
+  for (const [id, own] of Map.groupBy(plugs, ({ device }) => device))
+    devices.set(
+      id,
+      writtenParameters({
+        cluster,
+        isBmc: id.startsWith('bmc'),
+        plugs: own.map(({ plug = '' }) => [nodeNames(cluster)[Number(plug) - 1] ?? '', plug]),
+        parameters: devices.get(id) ?? {},
+      }),
+    );
   return devices;
 }
 

@@ -1,6 +1,7 @@
 /** Adds optional features to a design. Each is drawn independently, so that every combination occurs. */
 import type { Prng } from '@holdfast/base';
 import { between, CLIENT_GATEWAYS, CLIENT_STACKS, pick } from '@holdfast/world';
+import { FENCE_FORM_GROUPS } from '../cluster/fence-forms.ts';
 import {
   type ClusterDesign,
   CONSTRAINT_FORMS,
@@ -134,6 +135,19 @@ const FEATURES = {
   'fence-agents': {
     oneIn: 4,
     draw: (random) => ({ fenceAgents: pick(random, FENCE_AGENT_KINDS) }),
+  },
+  'fence-forms': {
+    oneIn: 2,
+    draw: (random, { hasPreviousRelease }) =>
+      hasPreviousRelease !== true && {
+        fenceForms: FENCE_FORM_GROUPS.filter(() => random.chance(2, 3)).map((forms) =>
+          pick(random, forms),
+        ),
+      },
+  },
+  'no-evidence': {
+    oneIn: 12,
+    draw: (_, { properties }) => ({ properties: { ...properties, 'fence-evidence': 'false' } }),
   },
   'neighbor-probes': { oneIn: 5, draw: neighborProbes },
   'constraint-sets': {

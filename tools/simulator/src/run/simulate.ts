@@ -13,6 +13,7 @@ import { watchClientLinks } from '../checks/client-links.ts';
 import { differenceBetweenMembers, type Unsettled, whyNotIdle } from '../checks/converged.ts';
 import { DAMPENED_ATTRIBUTE } from '../checks/dampening.ts';
 import { watchDeliveryOrder } from '../checks/delivery-order.ts';
+import { watchDeviceCalls } from '../checks/device-calls.ts';
 import { DurabilityChecker } from '../checks/durability.ts';
 import { type ExplanationCounts, watchExplanations } from '../checks/explanations.ts';
 import { FencingChecker } from '../checks/fencing.ts';
@@ -305,6 +306,7 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchPairTerms(world, cluster, waivers);
   watchMerges(world);
   watchDeliveryOrder(world);
+  watchDeviceCalls(world, cluster);
   watchLeases(world);
   watchLoans(world, cluster);
   watchClientLinks(world, cluster);

@@ -2,6 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { CLIENT_GATEWAYS, CLIENT_STACKS } from '@holdfast/world';
 import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
+import { FENCE_FORM_GROUPS } from '../cluster/fence-forms.ts';
 import { EXERCISES, INTERRUPTIBLE } from '../exercises/exercises.ts';
 import type { Edit } from '../mutants/mutation.ts';
 import { STEP_KINDS } from '../steps/kinds.ts';
@@ -107,6 +108,7 @@ const CLUSTER = object(
       hasPreviousRelease: FLAG,
       missesPauses: NODE,
       hasNoTopology: FLAG,
+      fenceForms: { type: 'array', items: { enum: FENCE_FORM_GROUPS.flat() } },
       isYieldingChecked: FLAG,
       isUnattended: FLAG,
       fenceAgents: { enum: FENCE_AGENT_KINDS },

@@ -115,6 +115,8 @@ export type ClusterDesign = {
   /** If set, no operator switches on outlets, starts daemons or clears failures. */
   readonly isUnattended?: boolean;
   readonly delay?: FenceDelay;
+  /** The forms of `cluster/fence-forms.ts` in which the fencing is configured. */
+  readonly fenceForms?: readonly string[];
   /** Whether the fencing levels are left to the cluster. */
   readonly hasNoTopology?: boolean;
   /** The time that a working fence device may need. The timeouts are configured accordingly. */

@@ -92,10 +92,13 @@ function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Itera
     'hasNoTopology',
     'heuristics',
     'votes',
+    'fenceForms',
     'hasMasterWins',
     'ticketLossPolicy',
   ])
     if (key in cluster) yield without(cluster, key);
+  for (const index of cluster.fenceForms?.keys() ?? [])
+    yield { ...cluster, fenceForms: cluster.fenceForms?.toSpliced(index, 1) ?? [] };
   for (const section of ['properties', 'resourceDefaults'] as const)
     for (const key of Object.keys(cluster[section]))
       yield { ...cluster, [section]: without(cluster[section], key) };

@@ -62,6 +62,8 @@ export class Host extends Machine {
   daemon: Daemon | undefined;
   /** The contents of corosync.conf, which the daemon reads when it starts and when it reloads. */
   settings: DaemonSettings;
+  /** Whether a running daemon fails to read that file. */
+  failsRereads = false;
   /** The contents of /etc/holdfast/sbd, which the daemon reads when it starts. Without it, no watchdog is armed. */
   watchdogFile: Pick<HostSpec, 'sbd'> | undefined;
   /** The contents of that file when a daemon last read it. */
@@ -259,7 +261,7 @@ export class Host extends Machine {
     return {
       ...this.#environment,
       ...{ daemon, runner, disk: this.disk, watchdog: this.watchdog, deviceCalls: new Set() },
-      readSettings: () => this.settings,
+      readSettings: () => (this.failsRereads ? undefined : this.settings),
       endDaemon: (how) => {
         this.#endDaemon(how);
       },

@@ -37,12 +37,13 @@ export function watchVoteCounts(world: World, cluster: ClusterDesign, waivers: W
 
 /** Reports `partial-reload` if a reload takes effect although the members have not all read the same file. */
 function watchReloads(world: World): void {
-  const tokens = new Map<string, number[]>();
+  const files = new Map<string, string[]>();
   world.on('effect', ({ node, effect }) => {
     if (effect.kind !== 'reread' && effect.kind !== 'take-over') return;
-    const { settings, daemon } = world.host(node);
-    const read = tokens.get(effect.of) ?? [];
-    if (effect.kind === 'reread') tokens.set(effect.of, [...read, settings.ring.tokenMs]);
+    const { settings, daemon, failsRereads } = world.host(node);
+    const file = failsRereads ? `nothing on ${node}` : JSON.stringify(settings.node.quorum.digests);
+    const read = files.get(effect.of) ?? [];
+    if (effect.kind === 'reread') files.set(effect.of, [...read, file]);
     else if (new Set(read).size > 1 || read.length < (daemon?.node.quorum.members.length ?? 0))
       world.report('partial-reload', `${node} reloads after the members have read ${read.join()}`);
   });

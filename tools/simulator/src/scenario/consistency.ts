@@ -14,6 +14,7 @@ import { corosyncConfText, daemonSettings } from '../cluster/corosync-conf.ts';
 import { clusterWiring } from '../cluster/fencing.ts';
 import { sbdPaths, usesSbd } from '../cluster/sbd.ts';
 import { stepKind } from '../steps/kinds.ts';
+import { RELOAD_TARGETS } from '../steps/reloads.ts';
 import {
   type ClusterDesign,
   isFencedByWatchdog,
@@ -96,7 +97,7 @@ function fieldRules(cluster: ClusterDesign): Readonly<Record<string, FieldRules>
     cleanup,
     refresh: cleanup,
     'fail-resource': { target: primitive },
-    reload: { value: { from: 500, to: 60_000 } },
+    reload: { target: optional(among(...RELOAD_TARGETS)), value: { from: 500, to: 60_000 } },
     fence: { value: optional(among('reboot', 'off')) },
     'set-secret': { target: primitive },
     write: { value: optional(among('attribute', 'change', 'replace')) },

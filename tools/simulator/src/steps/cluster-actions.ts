@@ -1,10 +1,10 @@
 /** Operator actions that leave the configuration alone. */
 import { between, type Host, pick, withRelease, type World } from '@holdfast/world';
-import { daemonSettings } from '../cluster/corosync-conf.ts';
 import { OPERATOR_USER } from '../run/operator.ts';
 import { votesOf } from '../scenario/scenario.ts';
 import { send } from './configuration-actions.ts';
 import { startDaemonAfterward } from './host-faults.ts';
+import { RELOAD } from './reloads.ts';
 import {
   type Action,
   AFTER_LOSS,
@@ -114,22 +114,6 @@ function quorumOverride(kind: 'unblock' | 'expect'): StepKind {
   };
 }
 
-/** Changes the token timeout in every corosync.conf. With a duration, the other nodes get the file that much later. */
-function reload(action: Action): void {
-  const { world, cluster, step, host } = action;
-  const settings = daemonSettings({ ...cluster, tokenMs: Number(step.value) });
-  const install = (isDue: (each: Host) => boolean): void => {
-    for (const [index, each] of world.hosts.entries())
-      if (isDue(each)) each.settings = settings[index] ?? each.settings;
-  };
-  install((each) => each === host || step.forMs === undefined);
-  if (step.forMs !== undefined)
-    world.queue.after(step.forMs, () => {
-      install(() => true);
-    });
-  send(action, `reload corosync.conf with token ${step.value ?? ''}`, { kind: 'reload' });
-}
-
 export const CLUSTER_ACTIONS: StepKinds = {
   cleanup: cleanup('clean up', true),
   refresh: cleanup('refresh', false),
@@ -171,15 +155,7 @@ export const CLUSTER_ACTIONS: StepKinds = {
       for (const host of world.hosts) host.settings = withRelease(host.settings, 'current');
     },
   },
-  reload: {
-    weight: 5,
-    methods: ['corosync.reload'],
-    draw: ({ random }) => ({
-      value: pick(random, ['1000', '1200', '1500']),
-      ...(random.chance(1, 3) && { forMs: between(random, 0, 5000) }),
-    }),
-    apply: reload,
-  },
+  reload: RELOAD,
   fence: {
     weight: 4,
     isExplainable: true,

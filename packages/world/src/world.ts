@@ -123,6 +123,7 @@ export class World extends Context {
     this.checkFaults.clear();
     this.hardware.repairAll();
     this.arbitrator?.heuristics.clear();
+    this.arbitrator?.damage.clear();
     this.arbitrator?.start();
     for (const host of this.hosts) host.disk.heal();
   }

@@ -29,11 +29,15 @@ export type HeuristicsResult = 'pass' | 'slow' | 'fail' | 'hang';
 
 type ClientEffect = (NodeEffect & { kind: 'qdevice' })['effect'];
 type ClientInput = (NodeInput & { kind: 'qdevice' })['input'];
+type Direction = 'arbitrator' | 'node';
+type Change = (bytes: Uint8Array) => Uint8Array;
 type Send = QnetdEffect & { kind: 'send' };
 
 /** The parts of a daemon that the arbitrator talks to. */
 export type ArbitratorClient = {
   readonly machine: { readonly name: string; readonly random: Prng };
+  /** The cluster for which the client has a certificate. */
+  readonly clusterName: string;
   isAlive: boolean;
   readonly input: (input: NodeInput & { kind: 'qdevice' }) => void;
   readonly later: (waitMs: number, run: () => void) => void;
@@ -63,6 +67,10 @@ const HEURISTICS_FAILURES = {
 export class Arbitrator {
   /** The result of the heuristics by node name. The default is to pass. */
   readonly heuristics = new Map<string, HeuristicsResult>();
+  /** The clusters that must use TLS. */
+  readonly enrolled = new Set<string>();
+  /** Damages the next message on a connection of the node, in one direction. */
+  readonly damage = new Map<string, { readonly to: Direction; readonly change: Change }>();
   readonly #context: Context;
   readonly #hardware: Hardware;
   readonly #network: Network;
@@ -94,7 +102,7 @@ export class Arbitrator {
 
   start(): void {
     if (this.#state !== undefined || !this.#hardware.isWorking(ARBITRATOR)) return;
-    const config = { tls: 'supported', isClientCertRequired: false } as const;
+    const config = { tls: 'supported', isClientCertRequired: true } as const;
     this.#context.log(ARBITRATOR, 'starts');
     this.#state = qnetd(config, this.#records, instant(this.#context.now()));
     this.#alarm.set(qnetdDeadline(this.#state), this.#context.now());
@@ -117,7 +125,8 @@ export class Arbitrator {
     else
       for (const each of this.#connections) {
         if (each.daemon !== daemon || each.connection !== effect.connection) continue;
-        if (effect.kind === 'send') this.#receive(each, effect.bytes);
+        if (effect.kind === 'send')
+          this.#receive(each, this.#inTransit(each, 'arbitrator', effect.bytes));
         if (effect.kind === 'start-tls') this.#startTls(each);
         if (effect.kind === 'disconnect') this.#closeFromNode(each);
       }
@@ -178,11 +187,13 @@ export class Arbitrator {
     });
   }
 
-  /** A handshake is one round trip, and always succeeds. */
+  /** A handshake is one round trip, and the arbitrator can verify every certificate. */
   #startTls(connection: Connection): void {
     connection.toArbitrator.send(() => {
       if (!this.#connections.has(connection)) return;
-      this.#step({ kind: 'secured', client: connection.client, commonName: undefined });
+      const commonName = connection.daemon.clusterName;
+      this.#step({ kind: 'secured', client: connection.client, commonName });
+      if (!this.#connections.has(connection)) return;
       this.#sendToNode(connection, { kind: 'secured', connection: connection.connection });
     });
   }
@@ -192,10 +203,19 @@ export class Arbitrator {
       for (const frame of readQdeviceFrames(connection.reader, bytes)) {
         if (frame.kind === 'too-long' || !this.#connections.has(connection)) continue;
         const read = decodeQdeviceMessage(frame.type, frame.body);
-        if (read.ok)
-          this.#step({ kind: 'message', client: connection.client, message: read.value });
+        const { client, daemon } = connection;
+        const requiresTls = this.enrolled.has(daemon.clusterName);
+        if (read.ok) this.#step({ kind: 'message', client, message: read.value, requiresTls });
+        else this.#step({ kind: 'bad-message', client, fault: read.fault });
       }
     });
+  }
+
+  #inTransit({ daemon }: Connection, to: Direction, bytes: Uint8Array): Uint8Array {
+    const damage = this.damage.get(daemon.machine.name);
+    if (damage?.to !== to) return bytes;
+    this.damage.delete(daemon.machine.name);
+    return damage.change(bytes);
   }
 
   #closeFromNode(connection: Connection): void {
@@ -258,7 +278,7 @@ export class Arbitrator {
       connection.held.push(effect);
       return;
     }
-    const bytes = encodeQdeviceMessage(effect.message);
+    const bytes = this.#inTransit(connection, 'node', encodeQdeviceMessage(effect.message));
     this.#sendToNode(connection, { kind: 'received', connection: connection.connection, bytes });
   }
 }

@@ -33,6 +33,7 @@ export class Daemon {
   readonly node: NodeMachine;
   readonly ring: RingEngine;
   readonly startedAt: number;
+  readonly clusterName: string;
   /** The IDs of the operators' requests that have not been answered. */
   readonly requests = new Set<string>();
   /** The settings in effect. */
@@ -57,6 +58,7 @@ export class Daemon {
     const { machine, settings, incarnation } = parts;
     this.machine = machine;
     this.settings = settings;
+    this.clusterName = settings.node.clusterName;
     this.startedAt = machine.context.now();
     this.#perform = parts.perform;
     const identity = {

@@ -15,6 +15,7 @@ import { clusterWiring } from '../cluster/fencing.ts';
 import { sbdPaths, usesSbd } from '../cluster/sbd.ts';
 import { stepKind } from '../steps/kinds.ts';
 import { RELOAD_TARGETS } from '../steps/reloads.ts';
+import { SECOND_CLUSTER_KINDS } from '../steps/second-cluster.ts';
 import {
   type ClusterDesign,
   isFencedByWatchdog,
@@ -84,6 +85,8 @@ function fieldRules(cluster: ClusterDesign): Readonly<Record<string, FieldRules>
     device: { target: optional(device), value: among(...Object.keys(DEVICE_BEHAVIORS)) },
     'device-speed': { target: device, value: { from: 1, to: cluster.slowestDeviceMs } },
     heuristics: { value: among('pass', 'slow', 'fail', 'hang') },
+    'second-cluster': { value: optional(among(...SECOND_CLUSTER_KINDS)) },
+    'damage-arbitrator-message': { value: among('node', 'arbitrator') },
     'cut-from-disk': disk,
     'fail-disk': disk,
     'wrong-sbd-file': {

@@ -4,6 +4,7 @@ import { CLIENT_FAULTS } from './client-faults.ts';
 import { CLUSTER_ACTIONS } from './cluster-actions.ts';
 import { CONFIGURATION_ACTIONS } from './configuration-actions.ts';
 import { HOST_FAULTS } from './host-faults.ts';
+import { MESSAGE_DAMAGE } from './message-damage.ts';
 import { NEIGHBOR_FAULTS } from './neighbor-faults.ts';
 import { NETWORK_FAULTS } from './network-faults.ts';
 import { POSTGRES_ACTIONS, POSTGRES_FAULTS } from './postgres-steps.ts';
@@ -22,6 +23,7 @@ export const FAULTS: StepKinds = {
   ...CLIENT_FAULTS,
   ...SBD_FAULTS,
   ...SECOND_CLUSTER,
+  ...MESSAGE_DAMAGE,
   ...SITE_FAULTS,
   ...VOLUME_FAULTS,
   ...POSTGRES_FAULTS,

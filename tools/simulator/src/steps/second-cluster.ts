@@ -1,34 +1,52 @@
-/** A second cluster with the same name, whose nodes connect to the same arbitrator. */
-import { instant, nodeName } from '@holdfast/base';
+/** A second cluster that uses the same arbitrator. Whatever its nodes do, the first cluster must not notice. */
+import { instant, type NodeId, nodeName } from '@holdfast/base';
 import {
   newQdeviceClient,
+  type QdeviceClientConfig,
   type QdeviceClientInput,
   qdeviceClientDeadline,
   stepQdeviceClient,
 } from '@holdfast/qdevice';
-import type { ArbitratorClient, Host, World } from '@holdfast/world';
+import { type ArbitratorClient, between, pick, type World } from '@holdfast/world';
+import { hasArbitrator } from '../scenario/scenario.ts';
+import { defective } from './message-damage.ts';
 import { drawLongDuration, type StepKinds } from './step-kind.ts';
 
 const TICK_MS = 200;
-const RING_SEQ = 4;
+/** No ring of the first cluster gets this number. */
+const RING_SEQ = 1_000_000;
+const OTHER_NAME = 'another-site';
 
-/** Starts a quorum device client that has the ID of `twin`, but belongs to a cluster with other addresses. */
-function startClient(world: World, twin: Host): ArbitratorClient | undefined {
-  const { qdevice } = twin.settings.node;
-  if (qdevice === undefined) return undefined;
-  const name = nodeName(`other-${twin.name}`);
-  const state = newQdeviceClient(
-    { ...qdevice, identity: '0123456789abcdef', heuristics: undefined },
-    twin.id,
-  );
+/**
+ * - `namesake`: the cluster has the same name and node IDs, but other addresses.
+ * - `anonymous`: the same, but its nodes send no identity, like Corosync.
+ * - `neighbor`: the cluster has another name, and splits and merges. Its nodes may disagree about their settings.
+ * - `faulty`: the same, and many of its messages are defective.
+ */
+export const SECOND_CLUSTER_KINDS = ['namesake', 'anonymous', 'neighbor', 'faulty'] as const;
+
+type Kind = (typeof SECOND_CLUSTER_KINDS)[number];
+type Client = ArbitratorClient & { readonly step: (input: QdeviceClientInput) => void };
+
+function startClient(world: World, config: QdeviceClientConfig, kind: Kind): Client {
+  const name = nodeName(`other-${config.self}`);
+  const random = world.random(`${name} ${world.now()}`);
+  const state = newQdeviceClient(config, config.self);
   const step = (input: QdeviceClientInput): void => {
-    for (const effect of stepQdeviceClient(state, input, instant(world.now())))
-      if (effect.kind !== 'vote' && effect.kind !== 'note')
-        world.arbitrator?.perform(client, effect);
+    for (const effect of stepQdeviceClient(state, input, instant(world.now()))) {
+      if (effect.kind === 'vote') {
+        const cast = effect.cast === 'waiting' ? 'none' : effect.cast;
+        client.later(1, () => {
+          step({ kind: 'counted', ringSeq: effect.ringSeq, cast });
+        });
+      } else if (effect.kind !== 'note') world.arbitrator?.perform(client, effect);
+    }
   };
-  const client: ArbitratorClient = {
-    machine: { name, random: world.random(name) },
+  const client: Client = {
+    machine: { name, random },
+    clusterName: kind === 'faulty' && random.chance(1, 6) ? 'expired' : config.clusterName,
     isAlive: true,
+    step,
     input: ({ input }) => {
       step(input);
     },
@@ -39,30 +57,92 @@ function startClient(world: World, twin: Host): ArbitratorClient | undefined {
     },
   };
   const tick = (): void => {
+    if (kind === 'faulty' && random.chance(1, 3)) damageSoon(world, client);
     if ((qdeviceClientDeadline(state) ?? Infinity) <= world.now()) step({ kind: 'tick' });
     client.later(TICK_MS, tick);
   };
-  step({ kind: 'membership', ringSeq: RING_SEQ, members: qdevice.nodes });
-  tick();
+  client.later(0, tick);
   return client;
+}
+
+/** Damages one of the next few messages, so that every step of the handshake is hit. */
+function damageSoon({ arbitrator }: World, { machine: { name, random } }: Client): void {
+  const to = pick(random, ['node', 'arbitrator', 'arbitrator']);
+  const change = (bytes: Uint8Array): Uint8Array => {
+    if (random.chance(1, 3)) return defective(random, bytes);
+    arbitrator?.damage.set(name, { to, change });
+    return bytes;
+  };
+  if (arbitrator?.damage.has(name) === false) arbitrator.damage.set(name, { to, change });
+}
+
+/** Returns the settings of the nodes, which are derived from those of the first cluster. */
+function drawConfigs(world: World, kind: Kind): readonly QdeviceClientConfig[] {
+  const random = world.random(`settings of a second cluster ${world.now()}`);
+  const drawOptions = (): Partial<QdeviceClientConfig> => ({
+    algorithm: pick(random, ['ffsplit', 'lms', '2nodelms']),
+    tieBreaker: { mode: pick(random, ['lowest', 'highest']) },
+    tls: pick(random, ['off', 'on', 'required']),
+  });
+  const common = { ...drawOptions(), clusterName: OTHER_NAME };
+  const hasIdentity = kind === 'namesake' || (kind !== 'anonymous' && random.chance(1, 2));
+  return world.hosts.flatMap(({ settings: { node } }) => {
+    if (node.qdevice === undefined) return [];
+    const config: QdeviceClientConfig = { ...node.qdevice, identity: '0123456789abcdef' };
+    if (!hasIdentity) Reflect.deleteProperty(config, 'identity');
+    if (!hasOtherName(kind)) return { ...config, heuristics: undefined };
+    return { ...config, ...common, ...(random.chance(1, 6) && drawOptions()) };
+  });
+}
+
+function hasOtherName(kind: Kind): boolean {
+  return kind === 'neighbor' || kind === 'faulty';
+}
+
+/** Forms one ring of all nodes. A cluster with another name then keeps changing its partitions and heuristics. */
+function formRings(world: World, clients: ReadonlyMap<NodeId, Client>, kind: Kind): void {
+  const random = world.random(`rings of a second cluster ${world.now()}`);
+  const form = (sides: number): void => {
+    const partitions = Map.groupBy(clients.keys(), () => random.below(sides));
+    const ringSeq = RING_SEQ + world.now();
+    for (const members of partitions.values())
+      for (const id of members) clients.get(id)?.step({ kind: 'membership', ringSeq, members });
+    if (!hasOtherName(kind)) return;
+    for (const { machine } of clients.values())
+      world.arbitrator?.heuristics.set(machine.name, pick(random, ['pass', 'pass', 'fail']));
+    clients
+      .values()
+      .next()
+      .value?.later(between(random, 100, 8000), () => {
+        form(between(random, 1, 3));
+      });
+  };
+  form(1);
 }
 
 export const SECOND_CLUSTER: StepKinds = {
   'second-cluster': {
-    weight: 3,
-    suits: ({ arbitrator }) => arbitrator !== undefined,
-    draw: drawLongDuration,
-    apply: ({ world, step }) => {
-      world.log(
-        'world',
-        `another cluster with the same name uses the arbitrator for ${step.forMs ?? 0} ms`,
-      );
-      const clients = world.hosts.flatMap((host) => startClient(world, host) ?? []);
-      world.queue.after(step.forMs ?? 0, () => {
-        for (const client of clients) {
+    weight: 6,
+    suits: hasArbitrator,
+    draw: (drawing) => ({
+      ...drawLongDuration(drawing),
+      value: pick(drawing.random, [...SECOND_CLUSTER_KINDS, 'faulty']),
+    }),
+    apply: ({ world, step: { value, forMs = 0 } }) => {
+      const kind = SECOND_CLUSTER_KINDS.find((each) => each === value) ?? 'namesake';
+      world.log('world', `another cluster (${kind}) uses the arbitrator for ${forMs} ms`);
+      const configs = drawConfigs(world, kind);
+      const clients = new Map(configs.map((each) => [each.self, startClient(world, each, kind)]));
+      if (hasOtherName(kind) && configs[0]?.tls === 'required')
+        world.arbitrator?.enrolled.add(OTHER_NAME);
+      formRings(world, clients, kind);
+      world.queue.after(forMs, () => {
+        for (const client of clients.values()) {
           client.isAlive = false;
           world.arbitrator?.closeConnections(client);
+          world.arbitrator?.damage.delete(client.machine.name);
         }
+        world.arbitrator?.enrolled.delete(OTHER_NAME);
       });
     },
   },

@@ -1,6 +1,6 @@
 /** Decides whether one of several units of a service may fail by itself, without a recovery of the service. */
-import { MINUS_INFINITY, resourceId } from '@holdfast/base';
-import { isSuspensionWarning } from '@holdfast/executor';
+import { type CheckTarget, MINUS_INFINITY, resourceId } from '@holdfast/base';
+import { isSuspensionWarning, type Operation } from '@holdfast/executor';
 import {
   type CheckedService,
   checkedPrograms,
@@ -24,6 +24,26 @@ export type AuxiliaryUnit = {
   /** Whether the unit could start on no other node, so that a failed start would keep the whole service down. */
   readonly isLastNode: boolean;
 };
+
+export type DeadUnitTreatment =
+  | { readonly kind: 'report' }
+  | { readonly kind: 'restart-alone' }
+  /** The unit is restarted alone if this check passes now. */
+  | { readonly kind: 'check'; readonly target: CheckTarget };
+
+/** Decides about a unit that the operation has found dead. `isKnown` is set if it was restarted alone a short while ago. */
+export function deadUnitTreatment(
+  situation: Situation & Pick<CheckSituation, 'executor'>,
+  { resource, task }: Pick<Operation, 'resource' | 'task'>,
+  isKnown: boolean,
+  now: number,
+): DeadUnitTreatment {
+  const unit = auxiliaryUnit(situation, resource);
+  if (task === 'start') return { kind: unit?.isLastNode === true ? 'restart-alone' : 'report' };
+  if (isDisturbedBySuspension(situation, resource, now)) return { kind: 'restart-alone' };
+  if (unit === undefined) return { kind: 'report' };
+  return isKnown ? { kind: 'restart-alone' } : { kind: 'check', target: unit.service.target };
+}
 
 /** Returns undefined if every failure of the unit must be reported. */
 export function auxiliaryUnit(situation: Situation, id: string): AuxiliaryUnit | undefined {

@@ -1,4 +1,4 @@
-export { auxiliaryUnit, isDisturbedBySuspension } from './auxiliary.ts';
+export { deadUnitTreatment } from './auxiliary.ts';
 export { mayBeLocal } from './circumstances.ts';
 export {
   findClientNetwork,

@@ -24,6 +24,8 @@ export {
 } from './hardware/devices.ts';
 export { GOOD_PATH, type PathQuality } from './hardware/network.ts';
 export type { Daemon } from './host/daemon.ts';
+export { StatusReader } from './host/status-reader.ts';
+export { CHECK_REPORT } from './host/service-checks.ts';
 export type { Host } from './host/host.ts';
 export { type SimulatedRelease, withRelease } from './releases.ts';
 export type { DaemonSettings, HostSpec, Level, Range, SbdSpec, Timing, WorldSpec } from './spec.ts';

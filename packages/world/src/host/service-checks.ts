@@ -20,10 +20,12 @@ type Parts = {
   readonly services: Services;
   readonly checkFaults: CheckFaults;
   readonly reader: StatusReader;
+  /** Returns the services of another node, or undefined if that node does not respond. */
+  readonly servicesOf: (node: string) => Services | undefined;
 };
 
 const REVIEW_MS = 1000;
-const REPORT = 'holdfast-report-checks';
+export const CHECK_REPORT = 'holdfast-report-checks';
 
 export class ServiceCheckDriver {
   readonly #daemon: Daemon;
@@ -61,7 +63,7 @@ export class ServiceCheckDriver {
     const { reader } = this.#parts;
     const reading = reader.read();
     if (reading === undefined) return;
-    const records = reader.peerEntries(reading, REPORT) as readonly ServiceCheckRecord[];
+    const records = reader.peerEntries(reading, CHECK_REPORT) as readonly ServiceCheckRecord[];
     const situation = { ...reading, records, executor: node.executor, wallMs: machine.wallMs() };
     const effects = stepServiceChecks(this.#state, { kind: 'review', situation }, machine.now());
     for (const effect of effects) this.#perform(effect);
@@ -82,7 +84,8 @@ export class ServiceCheckDriver {
       } else
         daemon.later(effect.delayMs, () => {
           const startedAt = machine.now();
-          this.#query(effect.service.resource.xmlId, effect.timeoutMs, 5, (answer, dueMs) => {
+          const place = { node: machine.name, resource: effect.service.resource.xmlId };
+          this.#query(place, effect.timeoutMs, 5, (answer, dueMs) => {
             const tookMs = machine.now() - startedAt;
             const { attempt } = effect;
             this.#stepFastChecks({
@@ -106,8 +109,13 @@ export class ServiceCheckDriver {
         break;
       case 'report': {
         const value = JSON.stringify(effect.records);
-        if (value === this.#parts.reader.reportOf(machine.name, REPORT)) break;
-        const update = { name: { exact: REPORT }, node: machine.name, value, isPrivate: true };
+        if (value === this.#parts.reader.reportOf(machine.name, CHECK_REPORT)) break;
+        const update = {
+          name: { exact: CHECK_REPORT },
+          node: machine.name,
+          value,
+          isPrivate: true,
+        };
         daemon.requestForAgent({ kind: 'update-attributes', update: { kind: 'set', ...update } });
         break;
       }
@@ -121,9 +129,18 @@ export class ServiceCheckDriver {
     }
   }
 
-  /** No check crosses the client network, so only the node that runs a service checks it. */
-  #check({ attempt, resource, timeoutMs }: ServiceCheckEffect & { kind: 'check' }): void {
-    this.#query(resource, timeoutMs, 200, (answer) => {
+  /** A client's check goes to the node that runs the service. It takes the path of the ring. */
+  #check({
+    attempt,
+    resource,
+    timeoutMs,
+    target,
+    client,
+  }: ServiceCheckEffect & { kind: 'check' }): void {
+    const { services = [] } = this.#parts.reader.read() ?? {};
+    const server = services.find((each) => each.resource.xmlId === resource)?.nodes[0];
+    const node = (target === client ? server : undefined)?.name ?? this.#daemon.machine.name;
+    this.#query({ node, resource }, timeoutMs, 200, (answer) => {
       const now = this.#daemon.machine.now();
       stepServiceChecks(this.#state, { kind: 'answer', attempt, answer }, now);
       if (answer.result === 'failed') this.#review();
@@ -132,14 +149,15 @@ export class ServiceCheckDriver {
 
   /** A daemon that is stalled receives the answer later than `dueMs`. */
   #query(
-    resource: string,
+    place: { readonly node: string; readonly resource: string },
     timeoutMs: number,
     slowestMs: number,
     onAnswer: (answer: CheckAnswer, dueMs: number) => void,
   ): void {
     const { machine } = this.#daemon;
-    const { services, checkFaults } = this.#parts;
-    const given = checkFaults.answer({ node: machine.name, resource }, services.uptimeMs(resource));
+    const { services, servicesOf, checkFaults } = this.#parts;
+    const reached = place.node === machine.name ? services : servicesOf(place.node);
+    const given = reached && checkFaults.answer(place, reached.uptimeMs(place.resource));
     const dueMs = given === undefined ? timeoutMs : between(machine.random, 1, slowestMs);
     this.#daemon.later(dueMs, () => {
       onAnswer(given ?? { result: 'failed', reason: 'no response' }, dueMs);

@@ -39,7 +39,9 @@ import {
 import { memberMessages, refusals, tickets } from './requests.ts';
 import { safeBystander, safeMigration, safeReturn, safeShutdown } from './safe-members.ts';
 import { serviceChecks } from './service-checks.ts';
+import { checkSettings } from './check-settings.ts';
 import { timerJobs } from './timer-jobs.ts';
+import { unitExits } from './unit-exits.ts';
 import {
   constantChanges,
   coreLimit,
@@ -99,6 +101,8 @@ export const EXERCISES: Readonly<Record<string, Exercise>> = {
   'blocked-shutdown': blockedShutdown,
   'core-limit': coreLimit,
   'service-checks': serviceChecks,
+  'check-settings': checkSettings,
+  'unit-exits': unitExits,
   'timer-jobs': timerJobs,
 };
 

@@ -10,6 +10,10 @@ export const CLIENT_GATEWAYS = ['echo', 'arp-only', 'proxy', 'none'] as const;
 export type ClientLayout = {
   readonly stack: (typeof CLIENT_STACKS)[number];
   readonly gateway: (typeof CLIENT_GATEWAYS)[number];
+  /** Whether the clients use a guest instead of a floating address. A guest does not need the node's own address. */
+  readonly isGuest?: boolean;
+  /** Whether the nodes have further networks, which must not affect the link. */
+  readonly hasOtherNetworks?: boolean;
 };
 
 /**
@@ -30,7 +34,24 @@ export type PortFault =
 
 export const CLIENT_GATEWAY = { ip: '192.168.1.254', mac: '02:00:00:00:01:fe' } as const;
 
-const NIC = 'clients';
+export const CLIENT_NIC = 'clients';
+
+/** A bridge for guests behind NAT, which has no carrier while none is attached. */
+const PRIVATE_BRIDGE: HostInterface = {
+  ...{ ifname: 'virbr0', address: '52:54:00:00:00:01', flags: ['NO-CARRIER'] },
+  linkinfo: { info_kind: 'bridge' },
+  addr_info: [{ local: '192.168.122.1', prefixlen: 24 }],
+};
+
+/** The gateways of these routes never respond to the requests of the nodes. */
+const OTHER_ROUTES: readonly HostRoute[] = [
+  { dst: '10.1.0.0/16', gateway: '192.168.1.253', dev: CLIENT_NIC },
+  { dst: '10.2.0.0/16', nexthops: [{ gateway: '192.168.122.2', dev: PRIVATE_BRIDGE.ifname }] },
+  { dst: 'default', gateway: 'fe80::1', dev: CLIENT_NIC, protocol: 'ra' },
+  { dst: '192.168.1.0/24', dev: CLIENT_NIC },
+];
+
+type Node = { readonly id: number; readonly name: string };
 
 export class ClientNetwork {
   /** Without a layout, the daemons do not watch their links. */
@@ -82,21 +103,31 @@ export class ClientNetwork {
   }
 
   routes(): readonly HostRoute[] {
-    return this.layout?.gateway === 'none'
-      ? []
-      : [{ dst: 'default', gateway: CLIENT_GATEWAY.ip, dev: NIC }];
+    const main = { dst: 'default', gateway: CLIENT_GATEWAY.ip, dev: CLIENT_NIC };
+    const others = this.layout?.hasOtherNetworks === true ? OTHER_ROUTES : [];
+    return this.layout?.gateway === 'none' ? others : [...others, main];
+  }
+
+  /** Returns the interfaces to which a guest is attached. */
+  guestNics(): readonly string[] {
+    return [...this.#otherInterfaces().map(({ ifname }) => ifname), CLIENT_NIC];
   }
 
   /** Returns what `ip` would print. A bond without monitoring and a bridge with a guest keep their carrier. */
-  interfaces(
-    { id, name }: { readonly id: number; readonly name: string },
-    floating: readonly string[],
-  ): readonly HostInterface[] {
+  interfaces(node: Node, floating: readonly string[]): readonly HostInterface[] {
+    return [...this.#otherInterfaces(), ...this.#clientStack(node, floating)];
+  }
+
+  #otherInterfaces(): readonly HostInterface[] {
+    return this.layout?.hasOtherNetworks === true ? [PRIVATE_BRIDGE] : [];
+  }
+
+  #clientStack({ id, name }: Node, floating: readonly string[]): readonly HostInterface[] {
     const flags = [this.has(name, 'no-carrier') ? 'NO-CARRIER' : 'LOWER_UP'];
     const own = this.has(name, 'no-address') ? [] : [`192.168.1.${id}`];
     const address = `02:00:00:00:01:0${id}`;
     const nic = {
-      ...{ ifname: NIC, ifindex: 2, address, flags: ['LOWER_UP'] },
+      ...{ ifname: CLIENT_NIC, ifindex: 2, address, flags: ['LOWER_UP'] },
       addr_info: [...own, ...floating].map((local) => ({ local, prefixlen: 24 })),
     };
     const { stack = 'plain' } = this.layout ?? {};
@@ -105,9 +136,9 @@ export class ClientNetwork {
     const top = { ...nic, linkinfo: { info_kind: stack } };
     if (stack === 'vlan') return [port, { ...top, link: port.ifname }];
     const linkinfo = { info_slave_kind: stack, info_slave_data: { state: 'forwarding' } };
-    const guest = { ifname: 'vnet0', master: NIC, flags: ['LOWER_UP'] };
+    const guest = { ifname: 'vnet0', master: CLIENT_NIC, flags: ['LOWER_UP'] };
     return [
-      { ...port, master: NIC, linkinfo },
+      { ...port, master: CLIENT_NIC, linkinfo },
       ...(stack === 'bridge' ? [{ ...guest, linkinfo: { ...linkinfo, info_kind: 'tun' } }] : []),
       top,
     ];

@@ -1,4 +1,5 @@
 /** Drives the watch of the client links of one daemon, if the world has a client network. */
+import type { Cabling } from '@holdfast/base';
 import type { NodeEffect } from '@holdfast/node';
 import {
   ALL_REACHED,
@@ -18,9 +19,14 @@ import {
   stepClientLinks,
   unreachedPeers,
 } from '@holdfast/recovery';
-import { addressParameters, floatingAddresses, isLinkedAgent } from '@holdfast/status';
+import {
+  addressParameters,
+  floatingAddresses,
+  isLinkedAgent,
+  replicatedResources,
+} from '@holdfast/status';
 import type { Services } from '../agents/services.ts';
-import { CLIENT_GATEWAY, type ClientNetwork } from '../hardware/client-network.ts';
+import { CLIENT_GATEWAY, CLIENT_NIC, type ClientNetwork } from '../hardware/client-network.ts';
 import type { Daemon } from './daemon.ts';
 import type { Reading, StatusReader } from './status-reader.ts';
 
@@ -37,6 +43,12 @@ const REVIEW_MS = 1000;
 const RESPONSE_MS = 20;
 const SILENCE_MS = 600;
 const REPORT = 'holdfast-report-networks';
+
+/** The last survey has found the replication on the clients' interface. It does not really use that one. */
+function replicasOf({ cluster }: Reading): Cabling['replicas'] {
+  const attachment = { nic: CLIENT_NIC, ports: [CLIENT_NIC], isBonded: false };
+  return replicatedResources(cluster).map(({ id }) => ({ resource: id, attachment, services: [] }));
+}
 
 export class ClientLinkDriver {
   readonly #daemon: Daemon;
@@ -72,16 +84,20 @@ export class ClientLinkDriver {
   };
 
   readonly #review = (): void => {
-    const { reader } = this.#parts;
+    const { reader, clientNetwork } = this.#parts;
     const reading = reader.read();
     if (reading === undefined) return;
     const { node, machine } = this.#daemon;
     const host = { ...reading, interfaces: this.#readInterfaces(reading), now: machine.now() };
     const situation = {
       ...host,
-      guestNics: (): readonly string[] => [],
+      guestNics: (): readonly string[] => clientNetwork.guestNics(),
       reports: reader.peerEntries(reading, REPORT) as readonly NetworkReport[],
-      holds: this.#holds.review({ ...host, replicas: [], warnings: node.executor.warnings }),
+      holds: this.#holds.review({
+        ...host,
+        replicas: replicasOf(reading),
+        warnings: node.executor.warnings,
+      }),
     };
     this.#step({ kind: 'review', situation });
   };

@@ -31,8 +31,9 @@ export function watchClientLinks(world: World, { clientLinks }: ClusterDesign): 
   network.layout = clientLinks;
   if (clientLinks === undefined) return;
   world.agentModels.set(LINKED_ADDRESS, (run) => {
-    if (run.op.task !== 'start' || !network.has(run.machine.name, 'no-address'))
-      world.serviceModel(run);
+    const lacksAddress =
+      clientLinks.isGuest !== true && network.has(run.machine.name, 'no-address');
+    if (run.op.task !== 'start' || !lacksAddress) world.serviceModel(run);
     else
       run.after(10, () => {
         run.exit(OCF.error);
@@ -156,7 +157,8 @@ class PortChecker {
 
   #followLink(): void {
     const now = this.#world.now();
-    const faults = ['no-carrier', 'no-address'] as const;
+    const isGuest = this.#world.clientNetwork.layout?.isGuest === true;
+    const faults = isGuest ? (['no-carrier'] as const) : (['no-carrier', 'no-address'] as const);
     const condition = faults.find((each) => this.#has(this.host, each)) ?? 'up';
     const hasUsablePeer = this.#peers.some((peer) =>
       ['up', 'returned'].includes(attributeOf(peer, CLIENT_LINK_PREFIX) ?? ''),

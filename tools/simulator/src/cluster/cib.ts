@@ -39,8 +39,10 @@ function agentSettings(
   design: {
     readonly allowsMigration: boolean | undefined;
     readonly hotStandby: string | undefined;
+    readonly isGuest: boolean | undefined;
   },
 ): { readonly type: string; readonly parameters: Values } {
+  if (design.isGuest === true) return { type: 'vm', parameters: {} };
   if (design.hotStandby === 'address' || id === LINKED_ADDRESS)
     return { type: 'address', parameters: { ip: `192.168.${id.endsWith('-2') ? 2 : 1}.100` } };
   return design.allowsMigration === true
@@ -61,7 +63,7 @@ function metaValues(
 
 export function primitiveElement(
   id: string,
-  design: Omit<ResourceDesign, 'id'>,
+  design: Omit<ResourceDesign, 'id'> & { readonly isGuest?: boolean },
   meta: Values = {},
 ): XmlElement {
   const {
@@ -74,7 +76,11 @@ export function primitiveElement(
   } = design;
   const tasks = ['start', 'stop', ...(isPromotable({ kind }) ? ['promote', 'demote'] : [])];
   if (kind === 'migratable' && hasRecipeTimeouts) tasks.push('migrate_to', 'migrate_from');
-  const { type, parameters } = agentSettings(id, { allowsMigration, hotStandby });
+  const { type, parameters } = agentSettings(id, {
+    allowsMigration,
+    hotStandby,
+    isGuest: design.isGuest,
+  });
   const [monitor, other] = hasRecipeTimeouts ? ['20s', '90s'] : ['10s', '16s'];
   return newXmlElement('primitive', { id, class: 'ocf', provider: 'holdfast', type }, [
     ...nvSet('meta_attributes', `${id}-meta`, { ...meta, ...metaValues(id, design) }),
@@ -94,7 +100,8 @@ function resourceElement(resource: ResourceDesign, cluster: ClusterDesign): XmlE
   const meta: Values = cluster.delay?.style === 'priority' ? { priority: '10' } : {};
   const primitives = primitivesOf(resource).map((each) => primitiveElement(each, resource, meta));
   if (kind === 'group') return newXmlElement('group', { id }, primitives);
-  const primitive = primitiveElement(id, resource, meta);
+  const isGuest = id === LINKED_ADDRESS && cluster.clientLinks?.isGuest === true;
+  const primitive = primitiveElement(id, { ...resource, isGuest }, meta);
   if (!isCloned(resource)) return primitive;
   const cloneMeta = {
     interleave: 'true',

@@ -55,7 +55,12 @@ function clientLinks(random: Prng, cluster: ClusterDesign): Partial<ClusterDesig
   return (
     !hasHotStandby(cluster) && {
       resources: [...cluster.resources, { ...address, ...preference(random, cluster) }],
-      clientLinks: { stack: pick(random, CLIENT_STACKS), gateway },
+      clientLinks: {
+        stack: pick(random, CLIENT_STACKS),
+        gateway,
+        isGuest: random.chance(1, 3),
+        hasOtherNetworks: random.chance(1, 2),
+      },
     }
   );
 }

@@ -41,7 +41,7 @@ const HOT_STANDBY = {
 
 const CLIENT_LINKS = {
   features: { 'hot-standby': false, 'client-links': true },
-  ...{ stresses: /^client-/, alonePerTen: 8 },
+  ...{ stresses: /^(client-.*|move)$/, alonePerTen: 8 },
 } as const;
 
 const OVERRIDES = { stresses: /^(unplug|memberships|stop-daemon|reload|unblock|expect-votes)$/ };

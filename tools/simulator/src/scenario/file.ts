@@ -122,7 +122,10 @@ const CLUSTER = object(
       hasAttributeAgents: FLAG,
       isExplained: FLAG,
       clientNetwork: { enum: CLIENT_NETWORKS },
-      clientLinks: object({ stack: { enum: CLIENT_STACKS }, gateway: { enum: CLIENT_GATEWAYS } }),
+      clientLinks: object(
+        { stack: { enum: CLIENT_STACKS }, gateway: { enum: CLIENT_GATEWAYS } },
+        { isGuest: FLAG, hasOtherNetworks: FLAG },
+      ),
       ticketLossPolicy: { enum: TICKET_LOSS_POLICIES },
     },
     delay: object(

@@ -38,7 +38,7 @@ export const RESOURCE_KINDS = [
 /** Whether the clients of a hot standby use the network of the ring, or one that never fails. */
 export const CLIENT_NETWORKS = ['ring', 'separate'] as const;
 
-/** The ID of the floating address of a cluster that watches its client links. */
+/** The ID of the floating address or the guest of a cluster that watches its client links. */
 export const LINKED_ADDRESS = 'ip';
 
 /** The ticket of a site, and the additional service that depends on it. */

@@ -14,7 +14,7 @@ import {
 } from '../scenario/scenario.ts';
 import { colocationElement, orderElement } from './constraint-forms.ts';
 import { delayProperties } from './delays.ts';
-import { hasFenceForm, SPARE_DEVICE } from './fence-forms.ts';
+import { hasFenceForm, listsDevicesOfPeers, SPARE_DEVICE } from './fence-forms.ts';
 import { deviceParameters, fencingLevels } from './fencing.ts';
 
 type Values = Readonly<Record<string, string>>;
@@ -152,10 +152,12 @@ function spareDevices(cluster: ClusterDesign): XmlElement[] {
 }
 
 export function resourcesElement(cluster: ClusterDesign): XmlElement {
+  const devices = [...deviceParameters(cluster)].map(([id, parameters]) =>
+    deviceElement(id, agentOf(id, cluster), parameters),
+  );
+  const isGrouped = devices.length > 0 && hasFenceForm(cluster, 'grouped-devices');
   return newXmlElement('resources', {}, [
-    ...[...deviceParameters(cluster)].map(([id, parameters]) =>
-      deviceElement(id, agentOf(id, cluster), parameters),
-    ),
+    ...(isGrouped ? [newXmlElement('group', { id: 'fence-devices' }, devices)] : devices),
     ...spareDevices(cluster),
     ...cluster.resources.map((resource) => resourceElement(resource, cluster)),
     ...(cluster.ticketLossPolicy === undefined
@@ -219,7 +221,10 @@ function topologyElements(cluster: ClusterDesign): XmlElement[] {
   const levels = nodeNames(cluster).flatMap((target) => {
     const own = fencingLevels(cluster, target);
     return (own.flat().length > 1 ? own : []).map((level, index) => {
-      const devices = level.map(({ id }) => id).join();
+      const ofPeers = nodeNames(cluster)
+        .flatMap((node) => fencingLevels(cluster, node)[index] ?? [])
+        .filter(({ kind }) => listsDevicesOfPeers(cluster, kind));
+      const devices = [...new Set([...ofPeers, ...level].map(({ id }) => id))].join();
       return newXmlElement('fencing-level', {
         id: `${target}-${index + 1}`,
         ...levelTarget(cluster, target),

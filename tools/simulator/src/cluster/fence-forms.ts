@@ -70,6 +70,7 @@ const DEVICE_FORMS = {
     'off-queries': always({ pcmk_off_action: 'status', action: 'monitor' }),
     'off-switches-on': always({ pcmk_off_action: 'on', pcmk_metadata_action: 'off' }),
     'off-interrupts': always({ pcmk_off_action: 'diag', pcmk_reboot_action: 'cycle' }),
+    'off-restarts': always({ pcmk_off_action: 'reboot', pcmk_on_action: 'on' }),
     'on-switches-off': always({ pcmk_on_action: 'off', pcmk_status_action: 'monitor' }),
     'on-restarts': always({ pcmk_on_action: 'reboot', pcmk_status_action: 'reboot' }),
     'queries-switch': always({
@@ -100,6 +101,7 @@ const DEVICE_FORMS = {
     })),
     'common-delay': delayed((node, length) => ({ pcmk_delay_base: `0;${node}:${length}` })),
     'single-delay': delayed((_, length, isOwn) => isOwn && { pcmk_delay_base: length }),
+    'agent-delay': delayed((_, delay, isOwn) => isOwn && { pcmk_delay_base: undefined, delay }),
     'capped-delay': delayed(
       (_, length, isOwn) => isOwn && { pcmk_delay_base: '10 min', pcmk_delay_max: length },
     ),
@@ -111,7 +113,7 @@ export const FENCE_FORM_GROUPS: readonly (readonly string[])[] = [
   ...Object.values(DEVICE_FORMS).map((forms) => Object.keys(forms)),
   ['level-patterns', 'level-attributes'],
   ['spare-stopped', 'spare-invalid', 'spare-foreign'],
-  ['shortest-watchdog-wait'],
+  ['levels-with-peers', 'grouped-devices', 'shortest-watchdog-wait'],
 ];
 
 /** A device that is connected to nothing, and that the configuration excludes from use. */
@@ -129,6 +131,13 @@ function hasPdusBehindBmc({ fencing }: ClusterDesign): boolean {
 export function hasMisassignedBmcs(cluster: ClusterDesign): boolean {
   const isCopied = hasFenceForm(cluster, 'copied-address') && cluster.fenceAgents !== 'unknown';
   return hasPdusBehindBmc(cluster) && (isCopied || hasFenceForm(cluster, 'repeated-entry'));
+}
+
+/** Returns true if the levels also name the devices of the other nodes. A device with one switch cannot be misused. */
+export function listsDevicesOfPeers(cluster: ClusterDesign, kind: string): boolean {
+  const hasFixedPlugs = hasFenceForm(cluster, 'fixed-plug') || hasFenceForm(cluster, 'fixed-port');
+  const hasOneSwitch = hasFixedPlugs || (kind === 'bmc' && cluster.fenceAgents !== 'unknown');
+  return hasOneSwitch && hasFenceForm(cluster, 'levels-with-peers');
 }
 
 /** Returns the parameters of the device in the forms of its design. */

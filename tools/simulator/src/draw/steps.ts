@@ -50,6 +50,7 @@ const FAULT_CONDITIONS = [
   'split',
   'unplug',
   'device',
+  'stop-device',
   'disk-full',
   'wrong-sbd-file',
   'no-quorum-policy',

@@ -45,7 +45,7 @@ export const TOPICS: Readonly<Record<string, Topic>> = {
   watchdogs: {
     share: 2,
     suits: (cluster) => cluster.fencing === 'watchdog',
-    conditions: ['maintenance', ['no-quorum-policy', 'ignore']],
+    conditions: ['maintenance', ['no-quorum-policy', 'ignore'], 'change-reset-wait'],
     causes: ['isolate', 'isolate', 'split', 'disconnect', 'disconnect', 'stop-daemon'],
     sequels: ['stop-daemon', 'fence', 'memberships', 'crash-daemon', 'panic', 'freeze'],
     moments: ['view-change', 'view-agreed'],
@@ -97,6 +97,15 @@ export const TOPICS: Readonly<Record<string, Topic>> = {
       'cut-from-arbitrator',
     ],
     moments: ['view-change', 'view-agreed', 'decision'],
+  },
+  /** A node is fenced while some of its devices are unusable, in any form of the configuration. */
+  levels: {
+    share: 3,
+    suits: (cluster) => cluster.fenceForms !== undefined && /then|dual/.test(cluster.fencing),
+    conditions: ['device', 'stop-device', 'stop-device', 'cut-from-devices', 'change-reset-wait'],
+    causes: ['isolate', 'freeze', 'crash-daemon', 'fence'],
+    sequels: ['device', 'stop-device', 'change-device', 'drill', 'memberships', 'restart-daemon'],
+    moments: ['view-agreed', 'fence', 'fence'],
   },
   /** A daemon dies while an agent is running. */
   interruptions: {

@@ -111,6 +111,8 @@ const LASTING: ReadonlySet<string> = new Set([
   'agent-hangs',
   'no-quorum-policy',
   'reload',
+  'stop-device',
+  'change-reset-wait',
   'move',
   'ban',
   'standby',

@@ -27,7 +27,7 @@ import {
 /** The resource that operators add and delete. */
 const EXTRA = 'extra';
 
-function edit({ operator, peer }: Action, description: string, change: CibEdit): void {
+export function edit({ operator, peer }: Action, description: string, change: CibEdit): void {
   const terminal = operator.terminal(peer);
   if (terminal !== undefined) operator.edit(terminal, description, change);
 }
@@ -82,7 +82,7 @@ function nodeState(name: string): Omit<StepKind, 'weight'> {
 }
 
 /** Defines a step that changes the CIB, and later undoes the change. `change` is called with false for the latter. */
-function temporary(
+export function temporary(
   description: string,
   change: (action: Action, isOn: boolean) => CibEdit,
 ): Omit<StepKind, 'weight'> {
@@ -116,7 +116,7 @@ function location(score: string): (action: Action, isOn: boolean) => CibEdit {
   };
 }
 
-function meta(name: string, value: string): (action: Action, isOn: boolean) => CibEdit {
+export function meta(name: string, value: string): (action: Action, isOn: boolean) => CibEdit {
   return ({ step }, isOn) =>
     setResourceValue(step.target ?? '', 'meta_attributes', name, isOn ? value : null);
 }

@@ -3,6 +3,7 @@ import { CHECK_FAULTS } from './check-faults.ts';
 import { CLIENT_FAULTS } from './client-faults.ts';
 import { CLUSTER_ACTIONS } from './cluster-actions.ts';
 import { CONFIGURATION_ACTIONS } from './configuration-actions.ts';
+import { FENCING_ACTIONS } from './fencing-actions.ts';
 import { HOST_FAULTS } from './host-faults.ts';
 import { MESSAGE_DAMAGE } from './message-damage.ts';
 import { NEIGHBOR_FAULTS } from './neighbor-faults.ts';
@@ -33,6 +34,7 @@ export const FAULTS: StepKinds = {
 export const OPERATOR_ACTIONS: StepKinds = {
   ...CONFIGURATION_ACTIONS,
   ...CLUSTER_ACTIONS,
+  ...FENCING_ACTIONS,
   ...TICKET_ACTIONS,
   ...WATCHDOG_ACTIONS,
   ...POSTGRES_ACTIONS,

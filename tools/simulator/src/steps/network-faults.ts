@@ -22,7 +22,7 @@ import {
   type StepKinds,
 } from './step-kind.ts';
 
-const hasDevices = ({ fencing }: ClusterDesign): boolean =>
+export const hasDevices = ({ fencing }: ClusterDesign): boolean =>
   fencing !== 'watchdog' && fencing !== 'sbd';
 
 /** Divides the nodes into at most `count` groups at random. */

@@ -10,6 +10,7 @@ import {
   effectiveFailCount,
   everyResourcePart,
   hasAvailableNodeStatus,
+  isKeptOffNode,
   isProgram,
   topAncestorOf,
 } from '@holdfast/status';
@@ -88,6 +89,7 @@ function isExcluded({ cluster }: Situation, unit: ClusterResource, node: Cluster
       (each) => each.node === node && each.resource.parent === unit.parent,
     ) ||
     (unit.allowed.get(node.id)?.score ?? 0) <= MINUS_INFINITY ||
+    isKeptOffNode(cluster, unit, node) ||
     effectiveFailCount(cluster, unit, node) >= unit.threshold
   );
 }

@@ -148,7 +148,7 @@ export {
 } from './location-preferences.ts';
 export { type DownService, downServices, downServiceText } from './outage/down-services.ts';
 export { needsAllCopies, nodesWithoutPromotion } from './outage/outdated-copies.ts';
-export { describeUnableNode, isUnableToServe } from './outage/unable-nodes.ts';
+export { describeUnableNode, isKeptOffNode, isUnableToServe } from './outage/unable-nodes.ts';
 export { activeWithoutTicket, type FencingCulprit, fencingCulprits } from './fencing-culprits.ts';
 export {
   FENCE_LIMIT_PREFIX,

@@ -97,6 +97,11 @@ export function keptOffNode(cluster: Cluster, node: ClusterNode): readonly strin
   return [...bans(cluster, node), ...keysOf(keptOffByHealth(cluster, node), 'start')];
 }
 
+/** Returns true if a ban or the node's health keeps the primitive, or something that it needs, from starting there. */
+export function isKeptOffNode(cluster: Cluster, part: ClusterResource, node: ClusterNode): boolean {
+  return heldWithDependents(cluster, keptOffNode(cluster, node))(part, 'start');
+}
+
 function bans(cluster: Cluster, node: ClusterNode): readonly string[] {
   return cluster.cib.configuration.constraints
     .flatMap((each) => (each.kind === 'location' ? placementPreferences(cluster, each) : []))

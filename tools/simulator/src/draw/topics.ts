@@ -59,9 +59,37 @@ export const TOPICS: Readonly<Record<string, Topic>> = {
     sequels: ['memberships', 'memberships', 'isolate', 'panic', 'stop-daemon', 'write'],
     moments: ['view-agreed', 'flush', 'fence', 'fence-confirmed'],
   },
+  /** Nodes leave one after the other, and the expected votes follow them. */
+  downscaling: {
+    share: 2,
+    suits: ({ quorum }) => 'allow_downscale' in quorum,
+    conditions: ['stop-daemon', 'stop-daemon', 'unplug'],
+    causes: ['stop-daemon'],
+    sequels: ['stop-daemon', 'stop-daemon', 'memberships', 'panic', 'expect-votes', 'unblock'],
+    moments: ['leave', 'view-change', 'boot'],
+  },
+  /** Requests and faults arrive while the members are reading corosync.conf. */
+  'reload-races': {
+    share: 1,
+    suits: () => true,
+    conditions: ['reload', 'stop-daemon'],
+    causes: ['reload'],
+    sequels: ['reload', 'reload', 'restart-daemon', 'isolate', 'freeze'],
+    moments: ['reread'],
+    raceMs: 1,
+  },
+  /** An address or a guest has to start while the clients' network is not ready. */
+  'late-networks': {
+    share: 1,
+    suits: ({ clientLinks }) => clientLinks !== undefined,
+    conditions: ['client-dhcp-down', 'client-dhcp-down', 'client-switch-off'],
+    causes: ['blackout', 'blackout', 'standby'],
+    sequels: ['standby', 'client-unplug', 'client-lose-address', 'unmanage'],
+    moments: ['start', 'view-agreed'],
+  },
   /** A node of a pair starts without its peer, which may have newer data. */
   'stale-starts': {
-    share: 1,
+    share: 2,
     suits: (cluster) => isPlainPair(cluster) && !waitsForAll(cluster),
     conditions: ['standby'],
     causes: ['unplug', 'stop-daemon'],

@@ -15,6 +15,7 @@ const EFFECT_MOMENTS: Readonly<Record<string, Moment>> = {
   'disk-store': 'flush',
   'disk-commit': 'commit',
   leave: 'leave',
+  reread: 'reread',
 };
 
 /** The DC logs this when it sends its first actions, which can be a second after the decision. */

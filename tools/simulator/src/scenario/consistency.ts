@@ -49,7 +49,7 @@ const optional = (rule: Rule): Rule => ({ ...rule, isOptional: true });
 
 /** The kinds whose value is a time. */
 const TIMED_KINDS = [
-  ...['restart-arbitrator', 'switch-reboot', 'site-power-loss', 'slow-relays'],
+  ...['restart-arbitrator', 'switch-reboot', 'site-power-loss', 'slow-relays', 'client-dhcp-down'],
   ...['client-switch-off', 'client-switch-blocks', 'client-isolate-ports', 'client-gateway-down'],
 ];
 const TIME = { value: optional({ from: 0, to: 86_400_000 }) };

@@ -183,6 +183,7 @@ export const MOMENTS = [
   'migration',
   'boot',
   'leave',
+  'reread',
 ] as const;
 
 export type Moment = (typeof MOMENTS)[number];

@@ -41,6 +41,7 @@ export const CLIENT_FAULTS: StepKinds = {
   'client-lose-address': portFault('no-address'),
   'client-wrong-vlan': { ...portFault('wrong-vlan'), weight: 16 },
   'client-no-queries': { ...portFault('no-queries'), weight: 2 },
+  'client-dhcp-down': sharedFault('no-address'),
   'client-switch-off': sharedFault('no-carrier'),
   'client-switch-blocks': sharedFault('blocked'),
   'client-isolate-ports': sharedFault('isolated'),

@@ -14,7 +14,6 @@ import { type Action, drawLongDuration, type StepKind, type StepKinds } from './
 
 const DEVICE_CHANGE = {
   suits: hasDevices,
-  threatens: ['fence'],
   draw: (drawing) => ({
     target: pick(drawing.random, drawing.wiring.plugs).device,
     ...drawLongDuration(drawing),

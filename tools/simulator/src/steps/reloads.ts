@@ -56,6 +56,7 @@ function reload(action: Action): void {
  */
 export const RELOAD: StepKind = {
   weight: 5,
+  causes: ['reread'],
   methods: ['corosync.reload'],
   draw: ({ random, cluster }) => ({
     value: pick(random, ['1000', '1200', '1500']),

@@ -125,12 +125,16 @@ export function drawShortDelays(random: Prng): Run {
     const faults = [drawHang, drawHang, switchReboot, lateReaction];
     return run({ ...pair, ...supply, rehearsedRelayMs: relayMs }, faults);
   }
+  const arbitrator = pick(random, ['ffsplit', 'ffsplit', 'lms']);
+  const timeoutMs = pick(random, [2500, 5000, 10_000]);
+  // The daemon refuses a `sync_timeout` that leaves no time for the heuristics after a long token timeout.
+  const allowsHeuristics = timeoutMs > pair.tokenMs;
   const arbitrated: ClusterDesign = {
     ...pair,
-    arbitrator: pick(random, ['ffsplit', 'ffsplit', 'lms']),
-    arbitratorTimeoutMs: pick(random, [2500, 5000, 10_000]),
+    arbitrator,
+    arbitratorTimeoutMs: timeoutMs,
     quorum: { wait_for_all: pick(random, ['0', '1']) },
-    ...(random.chance(1, 3) && { heuristics: 'on' }),
+    ...(random.chance(1, 3) && allowsHeuristics && { heuristics: 'on' }),
   };
   const drawn = run(arbitrated, [
     drawHang,

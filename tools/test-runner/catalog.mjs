@@ -219,7 +219,7 @@ export const SEARCH_STEPS = [
   simulation('--fast --seeds 30 --exercise advice'),
   simulation('--fast --seeds 50 --exercise ticket-merges'),
   simulation('--fast --seeds 50 --exercise lease-expiry'),
-  simulation('--fast --seeds 50 --exercise lone-starts'),
+  simulation('--fast --seeds 50 --exercise stale-starts'),
   simulation('--fast --seeds 100 --exercise short-delays'),
   simulation('--fast --seeds 100 --exercise yielding'),
   simulation('--fast --seeds 100 --exercise disk-faults'),

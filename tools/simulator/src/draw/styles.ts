@@ -15,7 +15,6 @@ import {
   type Limits,
 } from './general.ts';
 import { drawLeaseExpiries } from './leases.ts';
-import { drawLoneStarts } from './lone-starts.ts';
 import { drawPostgres, drawVolume } from './replicated-data.ts';
 import { drawShortDelays } from './short-delays.ts';
 import { drawTechnician } from './technician.ts';
@@ -73,7 +72,6 @@ export const STYLES: Readonly<Record<string, Style>> = {
     ]),
   ),
   'lease-expiry': { share: 1, draw: (random, { nodes }) => drawLeaseExpiries(random, nodes) },
-  'lone-starts': { share: 1, draw: drawLoneStarts },
   'single-failures': { share: 2, draw: drawFailures },
   'arbitrator-outages': { share: 2, draw: drawArbitratorOutages },
   splits: { share: 1, draw: (random, limits) => drawSplits(random, limits, 3) },

@@ -47,7 +47,7 @@ const SCHEMA: JSONSchemaType<MutationEntry> = {
         'service-checks',
         'ticket-merges',
         'lease-expiry',
-        'lone-starts',
+        'stale-starts',
         'short-delays',
         'yielding',
         'disk-faults',

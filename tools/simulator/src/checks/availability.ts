@@ -57,6 +57,15 @@ function fencesBack(cluster: ClusterDesign): boolean {
   );
 }
 
+/** With unequal votes, the other nodes may lose quorum as well. */
+function costOfNodeFailure(
+  cluster: ClusterDesign,
+  node: string,
+  others: readonly string[],
+): Episode['affordable'] {
+  return cluster.votes === undefined || isMajority(cluster, others) ? [[node]] : undefined;
+}
+
 export class AvailabilityChecker {
   readonly #world: World;
   readonly #cluster: ClusterDesign;
@@ -131,8 +140,7 @@ export class AvailabilityChecker {
     if (fencesBack(cluster) && ['split', 'isolate'].includes(kind)) return [all];
     if (isPlainPair(cluster) && !waitsForAll(cluster)) return undefined;
     const others = all.filter((each) => each !== node);
-    const isVital = cluster.votes !== undefined && !isMajority(cluster, others);
-    if (NODE_FAILURES.includes(kind)) return isVital ? undefined : [[node]];
+    if (NODE_FAILURES.includes(kind)) return costOfNodeFailure(cluster, node, others);
     if (kind !== 'split' && kind !== 'isolate') return undefined;
     const sides = kind === 'split' ? groups : [[node], others];
     episode.survivors = this.#forecastSurvivors(sides);

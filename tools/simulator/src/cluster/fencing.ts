@@ -9,6 +9,9 @@ import { sbdParameters, sbdWiring, usesSbd } from './sbd.ts';
 /** A device as one node sees it. Several nodes may share a device. */
 type Device = { readonly id: string; readonly kind: 'pdu' | 'bmc' | 'watchdog' | 'sbd' };
 
+/** The parameters of each device. */
+type Devices = ReadonlyMap<string, Readonly<Record<string, string>>>;
+
 /** Maximum difference between the times at which two nodes detect a split and decide to fence. */
 export const SKEW_MS = 4000;
 
@@ -62,9 +65,7 @@ function powerParameters(
 }
 
 /** Returns the parameters of each device. Unless the delay is a mistake, they suit devices this slow. */
-export function deviceParameters(
-  cluster: ClusterDesign,
-): ReadonlyMap<string, Readonly<Record<string, string>>> {
+export function deviceParameters(cluster: ClusterDesign): Devices {
   const { delay } = cluster;
   const devices = new Map<string, Record<string, string>>();
   for (const [index, node] of nodeNames(cluster).entries())
@@ -83,7 +84,13 @@ export function deviceParameters(
   for (const [id, parameters] of devices)
     if (delay?.style === 'range' && id.endsWith(delay.node))
       parameters['pcmk_delay_max'] = `${delay.ms + DELAY_RANGE_MS}ms`;
-  const plugs = cluster.fenceForms === undefined ? [] : clusterWiring(cluster).plugs;
+  return inFenceForms(cluster, devices);
+}
+
+function inFenceForms(cluster: ClusterDesign, plain: Devices): Devices {
+  if (cluster.fenceForms === undefined) return plain;
+  const devices = new Map(plain);
+  const { plugs } = clusterWiring(cluster);
   for (const [id, own] of Map.groupBy(plugs, ({ device }) => device))
     devices.set(
       id,

@@ -135,6 +135,7 @@ function* problemsOf(scenario: Scenario): Problems {
   yield* resourceProblems(scenario.cluster);
   yield* moveProblems(scenario);
   yield rehearsalProblem(cluster);
+  yield votesProblem(cluster);
   const rules = fieldRules(scenario.cluster);
   for (const [index, step] of scenario.steps.entries())
     yield* stepProblems(`steps/${index}`, step, scenario, rules[step.kind] ?? {});
@@ -145,6 +146,12 @@ function rehearsalProblem(cluster: ClusterDesign): string | undefined {
   return cluster.rehearsedRelayMs === undefined || isPossible
     ? undefined
     : 'cluster/rehearsedRelayMs is set, but needs two nodes with power fencing and no arbitrator; remove it';
+}
+
+function votesProblem({ votes }: ClusterDesign): string | undefined {
+  return votes?.every((each) => each === 1) === true
+    ? 'cluster/votes gives every node one vote, which is the default; remove it'
+    : undefined;
 }
 
 function* moveProblems({ moves = [], cluster }: Scenario): Problems {
@@ -164,8 +171,6 @@ function* clusterProblems(cluster: ClusterDesign): Problems {
   );
   if ((isFencedByWatchdog(cluster) || usesSbd(cluster)) && cluster.watchdogMs === undefined)
     yield `cluster/fencing is "${cluster.fencing}", which needs watchdogs; add cluster/watchdogMs`;
-  if (cluster.votes?.every((each) => each === 1) === true)
-    yield 'cluster/votes gives every node one vote, which is the default; remove it';
   if (cluster.heuristics !== undefined && cluster.arbitrator === undefined)
     yield `cluster/heuristics is "${cluster.heuristics}", which needs an arbitrator; add cluster/arbitrator`;
   for (const [section, table] of [

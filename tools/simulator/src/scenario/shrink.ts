@@ -77,6 +77,11 @@ function without<Value extends object>(value: Value, key: string): Value {
   return Object.fromEntries(Object.entries(value).filter(([name]) => name !== key)) as Value;
 }
 
+function withFewerFenceForms(cluster: ClusterDesign): readonly ClusterDesign[] {
+  const { fenceForms = [] } = cluster;
+  return fenceForms.map((_, index) => ({ ...cluster, fenceForms: fenceForms.toSpliced(index, 1) }));
+}
+
 function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Iterable<ClusterDesign> {
   for (const key of [
     'constraintForm',
@@ -97,8 +102,7 @@ function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Itera
     'ticketLossPolicy',
   ])
     if (key in cluster) yield without(cluster, key);
-  for (const index of cluster.fenceForms?.keys() ?? [])
-    yield { ...cluster, fenceForms: cluster.fenceForms?.toSpliced(index, 1) ?? [] };
+  yield* withFewerFenceForms(cluster);
   for (const section of ['properties', 'resourceDefaults'] as const)
     for (const key of Object.keys(cluster[section]))
       yield { ...cluster, [section]: without(cluster[section], key) };

@@ -14,6 +14,7 @@ import {
 } from '../scenario/scenario.ts';
 import { colocationElement, orderElement } from './constraint-forms.ts';
 import { delayProperties } from './delays.ts';
+import { hasFenceForm, listsDevicesOfPeers, SPARE_DEVICE } from './fence-forms.ts';
 import { deviceParameters, fencingLevels } from './fencing.ts';
 
 type Values = Readonly<Record<string, string>>;
@@ -38,8 +39,10 @@ function agentSettings(
   design: {
     readonly allowsMigration: boolean | undefined;
     readonly hotStandby: string | undefined;
+    readonly isGuest: boolean | undefined;
   },
 ): { readonly type: string; readonly parameters: Values } {
+  if (design.isGuest === true) return { type: 'vm', parameters: {} };
   if (design.hotStandby === 'address' || id === LINKED_ADDRESS)
     return { type: 'address', parameters: { ip: `192.168.${id.endsWith('-2') ? 2 : 1}.100` } };
   return design.allowsMigration === true
@@ -60,7 +63,7 @@ function metaValues(
 
 export function primitiveElement(
   id: string,
-  design: Omit<ResourceDesign, 'id'>,
+  design: Omit<ResourceDesign, 'id'> & { readonly isGuest?: boolean },
   meta: Values = {},
 ): XmlElement {
   const {
@@ -73,7 +76,11 @@ export function primitiveElement(
   } = design;
   const tasks = ['start', 'stop', ...(isPromotable({ kind }) ? ['promote', 'demote'] : [])];
   if (kind === 'migratable' && hasRecipeTimeouts) tasks.push('migrate_to', 'migrate_from');
-  const { type, parameters } = agentSettings(id, { allowsMigration, hotStandby });
+  const { type, parameters } = agentSettings(id, {
+    allowsMigration,
+    hotStandby,
+    isGuest: design.isGuest,
+  });
   const [monitor, other] = hasRecipeTimeouts ? ['20s', '90s'] : ['10s', '16s'];
   return newXmlElement('primitive', { id, class: 'ocf', provider: 'holdfast', type }, [
     ...nvSet('meta_attributes', `${id}-meta`, { ...meta, ...metaValues(id, design) }),
@@ -93,7 +100,8 @@ function resourceElement(resource: ResourceDesign, cluster: ClusterDesign): XmlE
   const meta: Values = cluster.delay?.style === 'priority' ? { priority: '10' } : {};
   const primitives = primitivesOf(resource).map((each) => primitiveElement(each, resource, meta));
   if (kind === 'group') return newXmlElement('group', { id }, primitives);
-  const primitive = primitiveElement(id, resource, meta);
+  const isGuest = id === LINKED_ADDRESS && cluster.clientLinks?.isGuest === true;
+  const primitive = primitiveElement(id, { ...resource, isGuest }, meta);
   if (!isCloned(resource)) return primitive;
   const cloneMeta = {
     interleave: 'true',
@@ -118,19 +126,39 @@ function agentOf(id: string, { fenceAgents = 'plugin', sbdStyle }: ClusterDesign
   return agents[fenceAgents][id.startsWith('bmc') ? 0 : 1];
 }
 
-function deviceElement(id: string, type: string, parameters: Values): XmlElement {
-  return newXmlElement(
-    'primitive',
-    { id, class: 'stonith', type },
-    nvSet('instance_attributes', `${id}-attributes`, parameters),
-  );
+function deviceElement(
+  id: string,
+  type: string,
+  parameters: Values,
+  meta: Values = {},
+): XmlElement {
+  return newXmlElement('primitive', { id, class: 'stonith', type }, [
+    ...nvSet('meta_attributes', `${id}-meta`, meta),
+    ...nvSet('instance_attributes', `${id}-attributes`, parameters),
+  ]);
+}
+
+/** The spare device is stopped, has an invalid host check, or belongs to a node of another cluster. */
+function spareDevices(cluster: ClusterDesign): XmlElement[] {
+  const all = { pcmk_host_list: nodeNames(cluster).join() };
+  const forms: Readonly<Record<string, readonly [parameters: Values, meta?: Values]>> = {
+    'spare-stopped': [all, { 'target-role': 'Stopped' }],
+    'spare-invalid': [{ ...all, pcmk_host_check: 'static' }],
+    'spare-foreign': [{ pcmk_host_list: 'haone-old;hatwo2' }],
+  };
+  return Object.entries(forms)
+    .filter(([name]) => hasFenceForm(cluster, name))
+    .map(([, values]) => deviceElement(SPARE_DEVICE, 'fence_virsh', ...values));
 }
 
 export function resourcesElement(cluster: ClusterDesign): XmlElement {
+  const devices = [...deviceParameters(cluster)].map(([id, parameters]) =>
+    deviceElement(id, agentOf(id, cluster), parameters),
+  );
+  const isGrouped = devices.length > 0 && hasFenceForm(cluster, 'grouped-devices');
   return newXmlElement('resources', {}, [
-    ...[...deviceParameters(cluster)].map(([id, parameters]) =>
-      deviceElement(id, agentOf(id, cluster), parameters),
-    ),
+    ...(isGrouped ? [newXmlElement('group', { id: 'fence-devices' }, devices)] : devices),
+    ...spareDevices(cluster),
     ...cluster.resources.map((resource) => resourceElement(resource, cluster)),
     ...(cluster.ticketLossPolicy === undefined
       ? []
@@ -171,41 +199,64 @@ export function constraintsElement(cluster: ClusterDesign): XmlElement {
   ]);
 }
 
+function levelTarget(cluster: ClusterDesign, target: string): Values {
+  if (hasFenceForm(cluster, 'level-patterns')) return { 'target-pattern': `${target.slice(1)}$` };
+  return hasFenceForm(cluster, 'level-attributes')
+    ? { 'target-attribute': 'rack', 'target-value': `rack-${target}` }
+    : { target };
+}
+
+function nodeElements(cluster: ClusterDesign): XmlElement[] {
+  const hasRacks = hasFenceForm(cluster, 'level-attributes');
+  return nodeNames(cluster).map((uname, index) =>
+    newXmlElement(
+      'node',
+      { id: String(index + 1), uname },
+      nvSet('instance_attributes', `nodes-${index + 1}`, hasRacks ? { rack: `rack-${uname}` } : {}),
+    ),
+  );
+}
+
 function topologyElements(cluster: ClusterDesign): XmlElement[] {
   const levels = nodeNames(cluster).flatMap((target) => {
     const own = fencingLevels(cluster, target);
     return (own.flat().length > 1 ? own : []).map((level, index) => {
-      const devices = level.map(({ id }) => id).join();
+      const ofPeers = nodeNames(cluster)
+        .flatMap((node) => fencingLevels(cluster, node)[index] ?? [])
+        .filter(({ kind }) => listsDevicesOfPeers(cluster, kind));
+      const devices = [...new Set([...ofPeers, ...level].map(({ id }) => id))].join();
       return newXmlElement('fencing-level', {
         id: `${target}-${index + 1}`,
-        target,
+        ...levelTarget(cluster, target),
         index: String(index + 1),
         devices,
       });
     });
   });
   if (cluster.hasNoTopology === true) return [];
+  // Only the index of a level determines its turn.
+  if (cluster.fenceForms !== undefined) levels.reverse();
   return levels.length === 0 ? [] : [newXmlElement('fencing-topology', {}, levels)];
 }
 
 export function cibElement(cluster: ClusterDesign): XmlElement {
   const { delay, watchdogMs = 0 } = cluster;
+  const watchdogWait = hasFenceForm(cluster, 'shortest-watchdog-wait')
+    ? '-1'
+    : `${2 * watchdogMs}ms`;
   const properties = {
     ...{ 'stonith-enabled': 'true', 'stonith-timeout': '20s', 'no-quorum-policy': 'stop' },
-    ...(isFencedByWatchdog(cluster) && { 'stonith-watchdog-timeout': `${2 * watchdogMs}ms` }),
+    ...(isFencedByWatchdog(cluster) && { 'stonith-watchdog-timeout': watchdogWait }),
     ...delayProperties(delay),
     ...cluster.properties,
   };
-  const nodes = nodeNames(cluster).map((uname, index) =>
-    newXmlElement('node', { id: String(index + 1), uname }),
-  );
   const configuration = newXmlElement('configuration', {}, [
     newXmlElement(
       'crm_config',
       {},
       nvSet('cluster_property_set', 'cib-bootstrap-options', properties),
     ),
-    newXmlElement('nodes', {}, nodes),
+    newXmlElement('nodes', {}, nodeElements(cluster)),
     resourcesElement(cluster),
     constraintsElement(cluster),
     ...topologyElements(cluster),

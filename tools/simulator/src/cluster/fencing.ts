@@ -3,10 +3,14 @@ import type { Plug, Route, Wiring, WiringElement } from '@holdfast/world';
 import { ARBITRATOR } from '@holdfast/world';
 import { type ClusterDesign, isFencedByWatchdog, nodeNames } from '../scenario/scenario.ts';
 import { delayParameters } from './delays.ts';
+import { writtenParameters } from './fence-forms.ts';
 import { sbdParameters, sbdWiring, usesSbd } from './sbd.ts';
 
 /** A device as one node sees it. Several nodes may share a device. */
 type Device = { readonly id: string; readonly kind: 'pdu' | 'bmc' | 'watchdog' | 'sbd' };
+
+/** The parameters of each device. */
+type Devices = ReadonlyMap<string, Readonly<Record<string, string>>>;
 
 /** Maximum difference between the times at which two nodes detect a split and decide to fence. */
 export const SKEW_MS = 4000;
@@ -61,9 +65,7 @@ function powerParameters(
 }
 
 /** Returns the parameters of each device. Unless the delay is a mistake, they suit devices this slow. */
-export function deviceParameters(
-  cluster: ClusterDesign,
-): ReadonlyMap<string, Readonly<Record<string, string>>> {
+export function deviceParameters(cluster: ClusterDesign): Devices {
   const { delay } = cluster;
   const devices = new Map<string, Record<string, string>>();
   for (const [index, node] of nodeNames(cluster).entries())
@@ -82,6 +84,23 @@ export function deviceParameters(
   for (const [id, parameters] of devices)
     if (delay?.style === 'range' && id.endsWith(delay.node))
       parameters['pcmk_delay_max'] = `${delay.ms + DELAY_RANGE_MS}ms`;
+  return inFenceForms(cluster, devices);
+}
+
+function inFenceForms(cluster: ClusterDesign, plain: Devices): Devices {
+  if (cluster.fenceForms === undefined) return plain;
+  const devices = new Map(plain);
+  const { plugs } = clusterWiring(cluster);
+  for (const [id, own] of Map.groupBy(plugs, ({ device }) => device))
+    devices.set(
+      id,
+      writtenParameters({
+        cluster,
+        isBmc: id.startsWith('bmc'),
+        plugs: own.map(({ plug = '' }) => [nodeNames(cluster)[Number(plug) - 1] ?? '', plug]),
+        parameters: devices.get(id) ?? {},
+      }),
+    );
   return devices;
 }
 

@@ -1,15 +1,18 @@
 /** Adds optional features to a design. Each is drawn independently, so that every combination occurs. */
 import type { Prng } from '@holdfast/base';
 import { between, CLIENT_GATEWAYS, CLIENT_STACKS, pick } from '@holdfast/world';
+import { FENCE_FORM_GROUPS } from '../cluster/fence-forms.ts';
 import {
   type ClusterDesign,
   CONSTRAINT_FORMS,
   FENCE_AGENT_KINDS,
+  hasArbitrator,
   isPlainPair,
   LINKED_ADDRESS,
   nodeNames,
   type ResourceDesign,
   TICKET_LOSS_POLICIES,
+  votesOf,
 } from '../scenario/scenario.ts';
 import { withImpliedLevels } from './by-hand.ts';
 
@@ -52,7 +55,12 @@ function clientLinks(random: Prng, cluster: ClusterDesign): Partial<ClusterDesig
   return (
     !hasHotStandby(cluster) && {
       resources: [...cluster.resources, { ...address, ...preference(random, cluster) }],
-      clientLinks: { stack: pick(random, CLIENT_STACKS), gateway },
+      clientLinks: {
+        stack: pick(random, CLIENT_STACKS),
+        gateway,
+        isGuest: random.chance(1, 3),
+        hasOtherNetworks: random.chance(1, 2),
+      },
     }
   );
 }
@@ -85,6 +93,18 @@ function neighborProbes(random: Prng, cluster: ClusterDesign): Partial<ClusterDe
   );
 }
 
+/** No node gets a majority of its own. With an odd number of votes, the tie-breaker requires `wait_for_all`. */
+function unequalVotes(random: Prng, cluster: ClusterDesign): Partial<ClusterDesign> | false {
+  if (cluster.nodes < 3 || cluster.arbitrator !== undefined) return false;
+  const heavy = random.below(cluster.nodes);
+  const votes = nodeNames(cluster).map((_, index) =>
+    index === heavy ? between(random, 2, cluster.nodes - 1) : pick(random, [1, 1, 2]),
+  );
+  const isOdd = votesOf({ ...cluster, votes }) % 2 === 1;
+  const waiting = isOdd && 'auto_tie_breaker' in cluster.quorum && { wait_for_all: '1' };
+  return { votes, quorum: { ...cluster.quorum, ...waiting } };
+}
+
 const FEATURES = {
   'hot-standby': { oneIn: 5, draw: hotStandby },
   'client-links': { oneIn: 8, draw: clientLinks },
@@ -101,10 +121,38 @@ const FEATURES = {
     oneIn: 8,
     draw: (random) => ({ ticketLossPolicy: pick(random, TICKET_LOSS_POLICIES) }),
   },
+  'unequal-votes': { oneIn: 4, draw: unequalVotes },
+  'master-wins': {
+    oneIn: 6,
+    draw: (_, cluster) => hasArbitrator(cluster) && { hasMasterWins: true },
+  },
+  'failure-retry': {
+    oneIn: 5,
+    draw: (random, { resourceDefaults }) => ({
+      resourceDefaults: {
+        ...resourceDefaults,
+        'migration-threshold': pick(random, ['1', '1', '2', '3']),
+        'failure-retry': `${between(random, 5, 40)}s`,
+      },
+    }),
+  },
   arbitration: { oneIn: 2, draw: arbitration },
   'fence-agents': {
     oneIn: 4,
     draw: (random) => ({ fenceAgents: pick(random, FENCE_AGENT_KINDS) }),
+  },
+  'fence-forms': {
+    oneIn: 2,
+    draw: (random, { hasPreviousRelease }) =>
+      hasPreviousRelease !== true && {
+        fenceForms: FENCE_FORM_GROUPS.filter(() => random.chance(2, 3)).map((forms) =>
+          pick(random, forms),
+        ),
+      },
+  },
+  'no-evidence': {
+    oneIn: 12,
+    draw: (_, { properties }) => ({ properties: { ...properties, 'fence-evidence': 'false' } }),
   },
   'neighbor-probes': { oneIn: 5, draw: neighborProbes },
   'constraint-sets': {

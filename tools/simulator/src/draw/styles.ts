@@ -15,7 +15,6 @@ import {
   type Limits,
 } from './general.ts';
 import { drawLeaseExpiries } from './leases.ts';
-import { drawLoneStarts } from './lone-starts.ts';
 import { drawPostgres, drawVolume } from './replicated-data.ts';
 import { drawShortDelays } from './short-delays.ts';
 import { drawTechnician } from './technician.ts';
@@ -41,7 +40,7 @@ const HOT_STANDBY = {
 
 const CLIENT_LINKS = {
   features: { 'hot-standby': false, 'client-links': true },
-  ...{ stresses: /^client-/, alonePerTen: 8 },
+  ...{ stresses: /^(client-.*|move)$/, alonePerTen: 8 },
 } as const;
 
 const OVERRIDES = { stresses: /^(unplug|memberships|stop-daemon|reload|unblock|expect-votes)$/ };
@@ -73,7 +72,6 @@ export const STYLES: Readonly<Record<string, Style>> = {
     ]),
   ),
   'lease-expiry': { share: 1, draw: (random, { nodes }) => drawLeaseExpiries(random, nodes) },
-  'lone-starts': { share: 1, draw: drawLoneStarts },
   'single-failures': { share: 2, draw: drawFailures },
   'arbitrator-outages': { share: 2, draw: drawArbitratorOutages },
   splits: { share: 1, draw: (random, limits) => drawSplits(random, limits, 3) },

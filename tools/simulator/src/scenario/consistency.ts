@@ -14,6 +14,8 @@ import { corosyncConfText, daemonSettings } from '../cluster/corosync-conf.ts';
 import { clusterWiring } from '../cluster/fencing.ts';
 import { sbdPaths, usesSbd } from '../cluster/sbd.ts';
 import { stepKind } from '../steps/kinds.ts';
+import { RELOAD_TARGETS } from '../steps/reloads.ts';
+import { SECOND_CLUSTER_KINDS } from '../steps/second-cluster.ts';
 import {
   type ClusterDesign,
   isFencedByWatchdog,
@@ -24,6 +26,7 @@ import {
   type Step,
   TICKET,
   topIdOf,
+  votesOf,
 } from './scenario.ts';
 
 export const SELECTORS = ['@dc', '@owner', '@actor', '@other'];
@@ -46,7 +49,7 @@ const optional = (rule: Rule): Rule => ({ ...rule, isOptional: true });
 
 /** The kinds whose value is a time. */
 const TIMED_KINDS = [
-  ...['restart-arbitrator', 'switch-reboot', 'site-power-loss', 'slow-relays'],
+  ...['restart-arbitrator', 'switch-reboot', 'site-power-loss', 'slow-relays', 'client-dhcp-down'],
   ...['client-switch-off', 'client-switch-blocks', 'client-isolate-ports', 'client-gateway-down'],
 ];
 const TIME = { value: optional({ from: 0, to: 86_400_000 }) };
@@ -75,13 +78,18 @@ function fieldRules(cluster: ClusterDesign): Readonly<Record<string, FieldRules>
     memberships: { hasGroups: true },
     ...Object.fromEntries(TIMED_KINDS.map((kind) => [kind, TIME])),
     'client-flap': { value: optional({ from: 1, to: 100 }) },
-    'expect-votes': { value: optional({ from: 1, to: cluster.nodes }) },
+    'expect-votes': { value: optional({ from: 1, to: votesOf(cluster) }) },
     'move-cords': { value: optional(among('on', 'off', 'one')) },
     degrade: { value: { from: 0, to: 1000 } },
     'fail-element': { target: among(...elements.map(({ name }) => name)) },
     device: { target: optional(device), value: among(...Object.keys(DEVICE_BEHAVIORS)) },
+    'stop-device': { target: device },
+    'change-device': { target: device },
+    'change-reset-wait': { value: { from: 1, to: 1000 } },
     'device-speed': { target: device, value: { from: 1, to: cluster.slowestDeviceMs } },
     heuristics: { value: among('pass', 'slow', 'fail', 'hang') },
+    'second-cluster': { value: optional(among(...SECOND_CLUSTER_KINDS)) },
+    'damage-arbitrator-message': { value: among('node', 'arbitrator') },
     'cut-from-disk': disk,
     'fail-disk': disk,
     'wrong-sbd-file': {
@@ -95,7 +103,7 @@ function fieldRules(cluster: ClusterDesign): Readonly<Record<string, FieldRules>
     cleanup,
     refresh: cleanup,
     'fail-resource': { target: primitive },
-    reload: { value: { from: 500, to: 60_000 } },
+    reload: { target: optional(among(...RELOAD_TARGETS)), value: { from: 500, to: 60_000 } },
     fence: { value: optional(among('reboot', 'off')) },
     'set-secret': { target: primitive },
     write: { value: optional(among('attribute', 'change', 'replace')) },
@@ -127,6 +135,7 @@ function* problemsOf(scenario: Scenario): Problems {
   yield* resourceProblems(scenario.cluster);
   yield* moveProblems(scenario);
   yield rehearsalProblem(cluster);
+  yield votesProblem(cluster);
   const rules = fieldRules(scenario.cluster);
   for (const [index, step] of scenario.steps.entries())
     yield* stepProblems(`steps/${index}`, step, scenario, rules[step.kind] ?? {});
@@ -137,6 +146,12 @@ function rehearsalProblem(cluster: ClusterDesign): string | undefined {
   return cluster.rehearsedRelayMs === undefined || isPossible
     ? undefined
     : 'cluster/rehearsedRelayMs is set, but needs two nodes with power fencing and no arbitrator; remove it';
+}
+
+function votesProblem({ votes }: ClusterDesign): string | undefined {
+  return votes?.every((each) => each === 1) === true
+    ? 'cluster/votes gives every node one vote, which is the default; remove it'
+    : undefined;
 }
 
 function* moveProblems({ moves = [], cluster }: Scenario): Problems {

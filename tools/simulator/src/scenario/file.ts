@@ -2,6 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { CLIENT_GATEWAYS, CLIENT_STACKS } from '@holdfast/world';
 import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
+import { FENCE_FORM_GROUPS } from '../cluster/fence-forms.ts';
 import { EXERCISES, INTERRUPTIBLE } from '../exercises/exercises.ts';
 import type { Edit } from '../mutants/mutation.ts';
 import { STEP_KINDS } from '../steps/kinds.ts';
@@ -93,6 +94,8 @@ const CLUSTER = object(
     ...{
       arbitrator: { enum: ['ffsplit', 'lms', '2nodelms'] },
       arbitratorOptions: OPTIONS,
+      votes: { type: 'array', items: integer(1, 100) },
+      hasMasterWins: FLAG,
       heuristics: { enum: ['on', 'sync'] },
       watchdogMs: integer(1000, DAY_MS),
       arbitratorTimeoutMs: integer(1000, 200_000),
@@ -105,6 +108,7 @@ const CLUSTER = object(
       hasPreviousRelease: FLAG,
       missesPauses: NODE,
       hasNoTopology: FLAG,
+      fenceForms: { type: 'array', items: { enum: FENCE_FORM_GROUPS.flat() } },
       isYieldingChecked: FLAG,
       isUnattended: FLAG,
       fenceAgents: { enum: FENCE_AGENT_KINDS },
@@ -118,7 +122,10 @@ const CLUSTER = object(
       hasAttributeAgents: FLAG,
       isExplained: FLAG,
       clientNetwork: { enum: CLIENT_NETWORKS },
-      clientLinks: object({ stack: { enum: CLIENT_STACKS }, gateway: { enum: CLIENT_GATEWAYS } }),
+      clientLinks: object(
+        { stack: { enum: CLIENT_STACKS }, gateway: { enum: CLIENT_GATEWAYS } },
+        { isGuest: FLAG, hasOtherNetworks: FLAG },
+      ),
       ticketLossPolicy: { enum: TICKET_LOSS_POLICIES },
     },
     delay: object(

@@ -38,7 +38,7 @@ export const RESOURCE_KINDS = [
 /** Whether the clients of a hot standby use the network of the ring, or one that never fails. */
 export const CLIENT_NETWORKS = ['ring', 'separate'] as const;
 
-/** The ID of the floating address of a cluster that watches its client links. */
+/** The ID of the floating address or the guest of a cluster that watches its client links. */
 export const LINKED_ADDRESS = 'ip';
 
 /** The ticket of a site, and the additional service that depends on it. */
@@ -100,6 +100,10 @@ export type ClusterDesign = {
   readonly links: number;
   /** The options in the `quorum` section of corosync.conf, such as `wait_for_all`. */
   readonly quorum: Readonly<Record<string, string>>;
+  /** The `quorum_votes` of each node, of which at least one is more than 1. By default, every node has one vote. */
+  readonly votes?: readonly number[];
+  /** Whether `quorum.device.master_wins` is set. */
+  readonly hasMasterWins?: boolean;
   readonly arbitrator?: 'ffsplit' | 'lms' | '2nodelms';
   /** Further options in the section `quorum.device.net`, such as `tie_breaker`. */
   readonly arbitratorOptions?: Readonly<Record<string, string>>;
@@ -111,6 +115,8 @@ export type ClusterDesign = {
   /** If set, no operator switches on outlets, starts daemons or clears failures. */
   readonly isUnattended?: boolean;
   readonly delay?: FenceDelay;
+  /** The forms of `cluster/fence-forms.ts` in which the fencing is configured. */
+  readonly fenceForms?: readonly string[];
   /** Whether the fencing levels are left to the cluster. */
   readonly hasNoTopology?: boolean;
   /** The time that a working fence device may need. The timeouts are configured accordingly. */
@@ -177,6 +183,7 @@ export const MOMENTS = [
   'migration',
   'boot',
   'leave',
+  'reread',
 ] as const;
 
 export type Moment = (typeof MOMENTS)[number];
@@ -227,6 +234,26 @@ export function nodeNames({ nodes }: Pick<ClusterDesign, 'nodes'>): readonly str
   return NODE_NAMES.slice(0, nodes);
 }
 
+/** Returns the votes of the nodes, which are given by ID or by name. The default is all nodes. */
+export function votesOf(
+  cluster: Pick<ClusterDesign, 'nodes' | 'votes'>,
+  nodes: readonly (number | string)[] = nodeNames(cluster),
+): number {
+  const indexOf = (node: number | string): number =>
+    typeof node === 'number' ? node - 1 : nodeNames(cluster).indexOf(node);
+  return nodes.reduce<number>((sum, node) => sum + (cluster.votes?.[indexOf(node)] ?? 1), 0);
+}
+
+/** Returns true if the nodes have more than half of the votes of all nodes. */
+export function isMajority(cluster: ClusterDesign, nodes: readonly (number | string)[]): boolean {
+  return 2 * votesOf(cluster, nodes) > votesOf(cluster);
+}
+
+/** `last_man_standing` is disabled if the votes are unequal. */
+export function hasLastManStanding({ quorum, votes }: ClusterDesign): boolean {
+  return 'last_man_standing' in quorum && votes === undefined;
+}
+
 export function primitivesOf({ id, kind }: ResourceDesign): readonly string[] {
   return kind === 'group' ? [`${id}-1`, `${id}-2`] : [id];
 }
@@ -267,6 +294,6 @@ export function waitsForAll(cluster: ClusterDesign): boolean {
 }
 
 /** Returns true if the quorum options let less than half of the configured nodes continue. */
-export function lowersExpectedVotes({ quorum }: ClusterDesign): boolean {
-  return 'last_man_standing' in quorum || 'allow_downscale' in quorum;
+export function lowersExpectedVotes(cluster: ClusterDesign): boolean {
+  return hasLastManStanding(cluster) || 'allow_downscale' in cluster.quorum;
 }

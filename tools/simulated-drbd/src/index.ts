@@ -3,7 +3,7 @@ export { FENCE_PEER_EXIT } from './fencing.ts';
 export { synchronizedMetadata } from './generations.ts';
 export { nextDrbdDeadline, stepDrbd } from './machine.ts';
 export { type BootOptions, bootDrbd, type DrbdState, isValidDiskSize } from './state.ts';
-export { type DrbdNodeStatus, drbdStatus, formatProcDrbd } from './status.ts';
+export { type DrbdNodeStatus, drbdStatus, formatDump, formatProcDrbd } from './status.ts';
 export {
   BLOCK_BYTES,
   type CommandResult,

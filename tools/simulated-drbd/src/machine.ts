@@ -61,5 +61,8 @@ function applyInput(step: Step, input: DrbdInput): void {
     case 'configure':
       step.state.config = { ...step.state.config, fencing: input.fencing };
       break;
+    case 'set-fencing':
+      step.state.fencing = input.fencing;
+      break;
   }
 }

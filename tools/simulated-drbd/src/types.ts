@@ -137,7 +137,9 @@ export type DrbdInput =
   | { readonly kind: 'fence-peer-exited'; readonly id: number; readonly code: number }
   | { readonly kind: 'disk'; readonly condition: DiskCondition }
   /** The policy in drbd.conf was edited. It takes effect at the next `up` or `adjust`. */
-  | { readonly kind: 'configure'; readonly fencing: FencingPolicy };
+  | { readonly kind: 'configure'; readonly fencing: FencingPolicy }
+  /** `drbdsetup` has changed the policy in the kernel. */
+  | { readonly kind: 'set-fencing'; readonly fencing: FencingPolicy };
 
 /** The driver must complete each effect before it starts the next. A power cut may occur between any two. */
 export type DrbdEffect =

@@ -26,7 +26,7 @@ export const OTHER_CODE: readonly Area[] = [
 ].map(wholePackage);
 
 /**
- * The safety code that no state machine calls, as the beginning of a path and the reason. The report gives each figure
+ * The safety code that makes none of the cluster's decisions, as the beginning of a path and the reason. The report gives each figure
  * with and without these files.
  */
 export const NOT_SIMULATED: Readonly<Record<string, string>> = {
@@ -36,6 +36,13 @@ export const NOT_SIMULATED: Readonly<Record<string, string>> = {
   'packages/fencing/src/hypervisors.ts': 'findings and the failover forecast',
   'packages/power-monitor/src/status.ts': 'the reports for status output',
   'packages/qdevice/src/server/view.ts': 'the output of `holdfast arbiter status`',
+  'agents/postgres/src/server/checks.ts': 'the warnings about the setup, and `validate-all`',
+  'agents/postgres/src/server/hba.ts':
+    'reads pg_hba.conf for those warnings and for the preflight check',
+  'agents/postgres/src/server/preflight.ts':
+    'the preflight check, which only the failover forecast uses',
+  'agents/postgres/src/server/modules.ts': 'a part of the preflight check',
+  'agents/postgres/src/server/session.ts': 'the pipes to `psql`, which the model replaces',
 };
 
 export const REPOSITORY_URL = new URL('../../../../', import.meta.url);

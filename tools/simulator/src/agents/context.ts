@@ -2,6 +2,8 @@
 import type { AgentContext, Performed, Ran } from '@holdfast/agent';
 import { OCF } from '@holdfast/base';
 import { type AgentRun, between } from '@holdfast/world';
+import { drawCallFailure } from './call-faults.ts';
+import { CLUSTER_COMMANDS } from './cibadmin.ts';
 import { AgentPromise, drainAgents } from './realm.ts';
 
 export type Printed = { readonly code: number; readonly stdout: string; readonly stderr: string };
@@ -9,13 +11,17 @@ export type Printed = { readonly code: number; readonly stdout: string; readonly
 /** A command that an agent has started. It is killed as soon as `isWanted` returns false. */
 export type Command = {
   readonly words: readonly string[];
+  readonly env: Readonly<Record<string, string | undefined>>;
   readonly isWanted: () => boolean;
   readonly exit: (result: Printed) => void;
 };
 
+export type Caller = Pick<AgentRun, 'machine' | 'isAlive' | 'after'>;
+
 type AgentPrinted = Parameters<AgentRun['exit']>[1];
 
 const TIMED_OUT: Ran = { code: undefined, stdout: '', stderr: '', failure: 'timed out' };
+const KILLED: Ran = { ...TIMED_OUT, failure: 'killed by SIGKILL' };
 
 /** A run that fails or hangs does so before its action or, just as often, after the action has taken effect. */
 export function performWithFault(
@@ -39,7 +45,7 @@ export function performWithFault(
 }
 
 export function basicContext(
-  run: AgentRun,
+  run: Caller,
   name: string,
   execute: (command: Command) => void,
 ): Pick<AgentContext, 'run' | 'sleep' | 'now' | 'monotonicNow' | 'log' | 'stateFolder'> {
@@ -51,15 +57,20 @@ export function basicContext(
     });
   };
   return {
-    run: (words, { timeoutMs = Infinity } = {}) =>
+    run: (words, { timeoutMs = Infinity, env = {} } = {}) =>
       new AgentPromise((resolve) => {
         const untilMs = machine.now() + timeoutMs;
         if (timeoutMs < Infinity) resumeAfter(timeoutMs, resolve.bind(undefined, TIMED_OUT));
+        const kind = CLUSTER_COMMANDS.includes(words[0] ?? '') ? 'cluster' : 'programs';
+        const failure = drawCallFailure(machine, kind);
+        if (failure === 'before') resumeAfter(1, resolve.bind(undefined, KILLED));
+        if (failure === 'before' || failure === 'hangs') return;
         execute({
           words,
+          env,
           isWanted: () => run.isAlive() && machine.now() < untilMs,
           exit: (result) => {
-            const ran = { ...result, failure: undefined };
+            const ran = failure === undefined ? { ...result, failure } : KILLED;
             resumeAfter(between(machine.random, 1, 20), resolve.bind(undefined, ran));
           },
         });

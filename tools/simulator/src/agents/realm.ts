@@ -30,7 +30,7 @@ const load = createRequire(import.meta.url);
 const context = Object.assign(
   createContext(constants.DONT_CONTEXTIFY, { microtaskMode: 'afterEvaluate' }),
   { AbortController, AbortSignal, Buffer, Error, TextEncoder, URLSearchParams },
-  { process: { env: {} } },
+  { atob, btoa, process: { env: {} } },
 );
 const nothing = new Script('');
 const libraries = new Map<string, Exports>();

@@ -77,7 +77,10 @@ export function primitiveElement(
   const [monitor, other] = hasRecipeTimeouts ? ['20s', '90s'] : ['10s', '16s'];
   return newXmlElement('primitive', { id, class: 'ocf', provider: 'holdfast', type }, [
     ...nvSet('meta_attributes', `${id}-meta`, { ...meta, ...metaValues(id, design) }),
-    ...nvSet('instance_attributes', `${id}-parameters`, { ...parameters, ...postgres?.parameters }),
+    ...nvSet('instance_attributes', `${id}-parameters`, {
+      ...parameters,
+      ...(postgres ?? design.volume)?.parameters,
+    }),
     operations(id, [
       { name: 'monitor', interval: `${monitorS}s`, timeout: monitor },
       ...(isPromotable({ kind })

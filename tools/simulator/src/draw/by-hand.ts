@@ -24,6 +24,16 @@ export function withDelayMistake(delay: FenceDelay): FenceDelay {
   return { ...delay, style: 'base', ...mistakes[delay.ms % mistakes.length] };
 }
 
+/**
+ * The node with the newest data runs the resources, so their priority cannot protect a particular node. The long delay
+ * that corrects a mistake is not kept, because each PDU of a node would wait for it.
+ */
+export function withoutPriority(delay: FenceDelay): FenceDelay {
+  if (delay.style !== 'priority') return delay;
+  const ms = delay.mistake === undefined ? delay.ms : HEAD_START_MS;
+  return { node: delay.node, ms, style: 'base' };
+}
+
 /** Omits the topology of half of the clusters whose implied levels are the designed ones. */
 export function withImpliedLevels(random: Prng, cluster: ClusterDesign): ClusterDesign {
   const isImplied = /^(bmc-then-)?(dual-)?pdu$/.test(cluster.fencing);

@@ -1,7 +1,7 @@
 /** Draws a cluster with a PostgreSQL database, under the general faults and those of its servers. */
 import type { Prng } from '@holdfast/base';
 import { between, pick } from '@holdfast/world';
-import { POSTGRES_ORIGINS, type PostgresDesign } from '../scenario/postgres.ts';
+import { POSTGRES_ORIGINS, POSTGRES_SETUPS, type PostgresDesign } from '../scenario/postgres.ts';
 import { type ClusterDesign, nodeNames, type ResourceDesign } from '../scenario/scenario.ts';
 
 const MODES: readonly PostgresDesign['parameters'][] = [
@@ -20,16 +20,19 @@ export function drawPostgresResources(
   const origin = pick(random, ['one-copy', 'created', 'cold-copies', ...POSTGRES_ORIGINS]);
   const anyNode = (): string => pick(random, nodeNames(cluster));
   const postgres = {
-    version: pick(random, [15, 17, 18]),
+    version: pick(random, [15, 17, 17, 18]),
     origin,
+    setups: POSTGRES_SETUPS.filter((setup) => random.chance(1, setup === 'local-commits' ? 10 : 4)),
     parameters: {
       ...pick(random, MODES),
       ...(origin === 'created' && { create_on: anyNode(), password: 'secret' }),
       ...(random.chance(1, 2) && { max_slot_size: '32' }),
+      ...(random.chance(1, 5) && { bindir: '/opt/postgres/bin' }),
+      ...(random.chance(1, 4) && { stop_timeout: '3s' }),
       ...(random.chance(1, 10) && { keep_diverged: 'false' }),
     },
     ...(random.chance(1, 3) && { hasArchive: true }),
-    ...(random.chance(1, 3) && { hasSubscriber: true }),
+    ...(random.chance(1, 2) && { hasSubscriber: true }),
     ...(random.chance(1, 10) && { hasWeakCommits: true }),
   };
   const timing = { monitorS: between(random, 3, 8), hasRecipeTimeouts: true };

@@ -4,9 +4,12 @@ import { between, drawFrom, pick } from '@holdfast/world';
 import { clusterWiring } from '../cluster/fencing.ts';
 import type { ClusterDesign, Scenario, Step } from '../scenario/scenario.ts';
 import { stepKind } from '../steps/kinds.ts';
-import { POSTGRES_ACTIONS, POSTGRES_FAULTS } from '../steps/postgres-steps.ts';
+import { POSTGRES_ACTIONS } from '../steps/postgres-actions.ts';
+import { POSTGRES_BY_HAND } from '../steps/postgres-by-hand.ts';
+import { POSTGRES_FAULTS } from '../steps/postgres-steps.ts';
 import type { Drawing } from '../steps/step-kind.ts';
 import { VOLUME_FAULTS } from '../steps/volume-faults.ts';
+import { withoutPriority } from './by-hand.ts';
 import { drawCluster } from './cluster.ts';
 import type { Limits } from './general.ts';
 import { drawPostgresResources } from './postgres.ts';
@@ -24,7 +27,14 @@ const OUTAGES = [
   'swap-power',
   'standby',
   'stop-resource',
+  'switchover',
 ];
+/** After one of these kinds, the checks of the data may end. */
+const RECKLESS_KINDS: ReadonlySet<string> = new Set([
+  ...Object.keys(POSTGRES_BY_HAND),
+  'unblock',
+  'expect-votes',
+]);
 
 /** The kinds that make copies fall behind, diverge or change their roles. */
 const DATA_KINDS: ReadonlySet<string> = new Set([
@@ -45,14 +55,13 @@ export function drawVolume(random: Prng, { turn }: Limits): Drawn {
 function drawHosts(random: Prng, nodes: number): ClusterDesign {
   const cluster = drawCluster(random, { level: 'memberships', nodes });
   const { delay, quorum, properties } = cluster;
-  const policy = pick(random, ['never', 'never', 'safe', 'safe', 'safe', 'always']);
+  const policy = pick(random, ['never', 'safe', 'safe', 'always']);
   return {
     ...cluster,
     // An agent's record needs a durable change, which a node that may start alone cannot make.
     quorum:
       nodes === 2 ? { ...quorum, wait_for_all: '1' } : { wait_for_all: pick(random, ['0', '1']) },
-    // The node with the newest data runs the resources, so their priority cannot protect a particular node.
-    ...(delay?.style === 'priority' && { delay: { ...delay, style: 'base' } }),
+    ...(delay && { delay: withoutPriority(delay) }),
     hasPreviousRelease: false,
     properties: {
       ...properties,
@@ -65,39 +74,64 @@ function drawHosts(random: Prng, nodes: number): ClusterDesign {
 function withSteps(random: Prng, cluster: ClusterDesign, turn: number): Drawn {
   const isFocused = random.chance(3, 4);
   const stretch = pick(random, [1, 2, 3]);
-  const lengthMs = between(random, 60_000, 150_000);
+  const lengthMs = drawFrom(random, [60_000, 150_000], [60_000, 150_000], [150_000, 300_000]);
+  const isCareful = random.chance(1, 2);
+  const isAllowed = (kind: string): boolean =>
+    !(isCareful && RECKLESS_KINDS.has(kind)) && stepKind(kind).suits?.(cluster) !== false;
   const drawing = { random, cluster, wiring: clusterWiring(cluster) };
   const tempo = { ...drawTempo(random, false), lengthMs: Math.ceil(lengthMs / stretch) };
   const steps = drawSteps(drawing, tempo, {
     stresses: undefined,
     turn,
-    isAllowed: (kind) => !isFocused || DATA_KINDS.has(kind),
+    isAllowed: (kind) => isAllowed(kind) && (!isFocused || DATA_KINDS.has(kind)),
     isAdministration: random.chance(1, 4),
   }).map((step) => ({ ...step, atMs: stretch * step.atMs }));
-  const all = [...(random.chance(2, 3) ? steps : []), ...drawIncidents(drawing, lengthMs)];
+  const all = [
+    ...(random.chance(2, 3) ? steps : []),
+    ...drawIncidents(drawing, lengthMs, isAllowed),
+  ];
   const ordered = all.filter(({ atMs }) => atMs < lengthMs).sort((a, b) => a.atMs - b.atMs);
   return { cluster, lengthMs, steps: ordered };
 }
 
 /**
- * Stale data does harm only if the current copy then disappears. Each incident is therefore a step of the storage,
+ * Stale data does harm only if the current copy then disappears. Each incident is therefore some steps of the storage,
  * usually followed by a long outage, during which an administrator may override quorum.
  */
-function drawIncidents(drawing: Drawing, lengthMs: number): readonly Step[] {
+function drawIncidents(
+  drawing: Drawing,
+  lengthMs: number,
+  isAllowed: (kind: string) => boolean,
+): readonly Step[] {
   const { random, cluster } = drawing;
-  const suits = (kind: string): boolean => stepKind(kind).suits?.(cluster) !== false;
-  const kinds = STORAGE_KINDS.filter(suits);
+  const mayDiverge = cluster.properties['resume-policy'] === 'always';
+  const kinds = STORAGE_KINDS.filter(isAllowed).flatMap((kind) =>
+    Array.from({ length: Math.ceil(stepKind(kind).weight / 8) }, () => kind),
+  );
+  const outages = [...OUTAGES, ...(mayDiverge ? ['unplug', 'unplug', 'unplug'] : [])].filter(
+    isAllowed,
+  );
   const steps: Step[] = [];
   for (let atMs = between(random, 0, 25_000); atMs < lengthMs;) {
-    const kind = pick(random, ['cut-replication', pick(random, kinds), pick(random, kinds)]);
-    steps.push(drawStep(drawing, kind, atMs, '@owner'));
+    const first = random.chance(1, 4) ? 'cut-replication' : pick(random, kinds);
+    steps.push(drawStep(drawing, first, atMs, '@owner'));
+    while (random.chance(2, 3)) {
+      atMs += between(random, 0, 3000);
+      steps.push(drawStep(drawing, pick(random, kinds), atMs, '@owner'));
+    }
     atMs += drawFrom(random, [0, 3000], [3000, 25_000]);
-    if (random.chance(1, 3)) continue;
+    if (random.chance(1, 2)) continue;
     const forMs = between(random, 10_000, 45_000);
-    const outage = { ...drawStep(drawing, pick(random, OUTAGES), atMs, '@owner'), forMs };
+    const outage = { ...drawStep(drawing, pick(random, outages), atMs, '@owner'), forMs };
     steps.push(outage);
-    if (outage.kind === 'blackout' && suits('unblock') && random.chance(1, 4))
+    if (outage.kind === 'blackout' && isAllowed('unblock') && random.chance(1, 4))
       steps.push({ ...drawStep(drawing, 'unblock', atMs + 8000, '@owner'), node: '@dc' });
+    // The absent node returns as its peer fails, so each has run alone.
+    if (outage.kind === 'unplug' && random.chance(1, mayDiverge ? 1 : 3)) {
+      atMs += forMs - 1000;
+      steps.push({ ...drawStep(drawing, 'swap-power', atMs, '@owner'), forMs: forMs + 20_000 });
+      atMs += 20_000;
+    }
     atMs += forMs + drawFrom(random, [0, 10_000], [10_000, 30_000]);
   }
   return steps;

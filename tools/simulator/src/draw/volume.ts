@@ -8,6 +8,8 @@ import {
   type ResourceDesign,
   type Scenario,
 } from '../scenario/scenario.ts';
+import { DRBD_CONFIGURATIONS, type VolumeDesign } from '../scenario/volume.ts';
+import { withoutPriority } from './by-hand.ts';
 
 export function withVolume(random: Prng, cluster: ClusterDesign): ClusterDesign {
   return cluster.nodes === 2 && random.chance(1, 4) ? addVolume(random, cluster) : cluster;
@@ -16,7 +18,11 @@ export function withVolume(random: Prng, cluster: ClusterDesign): ClusterDesign 
 /** Gives a pair a volume whose disks the steps may damage. */
 export function withDiskFaults(random: Prng, pair: ClusterDesign): ClusterDesign {
   const cluster = addVolume(random, pair);
-  const disks = { diskFaultVersion: pick(random, [8, 9] as const), hasDiskSteps: true };
+  const disks = {
+    diskFaultVersion: pick(random, [8, 9] as const),
+    hasDiskSteps: true,
+    volume: drawSetup(random),
+  };
   const resources = cluster.resources.map((each) => ({
     ...each,
     hasRecipeTimeouts: true,
@@ -25,14 +31,31 @@ export function withDiskFaults(random: Prng, pair: ClusterDesign): ClusterDesign
   return { ...cluster, resources };
 }
 
+function drawSetup(random: Prng): VolumeDesign {
+  const configuration = pick(random, ['complete', 'no-fencing', ...DRBD_CONFIGURATIONS] as const);
+  const setup = {
+    configuration,
+    ...(random.chance(1, 2) && { hasLongPing: true }),
+    ...(random.chance(1, 3) && { isAdopted: true }),
+  };
+  if (random.chance(1, 7)) return { ...setup, parameters: {}, isForeign: true };
+  // Without the guard, a wrong script suspends the writes for good.
+  const acceptsLoss = configuration !== 'wrong-script' && random.chance(1, 8);
+  const parameters = {
+    ...(acceptsLoss && { allow_data_loss: 'true' }),
+    ...(random.chance(1, 4) && { allow_migration: 'true' }),
+    ...(random.chance(1, 2) && { disk_timeout: '20s' }),
+  };
+  return { ...setup, parameters };
+}
+
 function addVolume(random: Prng, cluster: ClusterDesign): ClusterDesign {
   const { delay } = cluster;
   return {
     ...cluster,
     // The fence-peer handler needs a durable change, which a node that may start alone cannot make.
     quorum: { ...cluster.quorum, wait_for_all: '1' },
-    // The node with the newest data runs the resources, so their priority cannot protect a particular node.
-    ...(delay?.style === 'priority' && { delay: { ...delay, style: 'base' } }),
+    ...(delay && { delay: withoutPriority(delay) }),
     resources: [
       {
         id: 'disk',

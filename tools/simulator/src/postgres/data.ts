@@ -2,6 +2,9 @@
 import { formatWalLocation, type WalPosition, walSegmentName } from '@holdfast/base/postgres-wal';
 
 export const DATA = '/srv/db';
+export const OTHER_DATA = '/srv/other';
+/** A file of the administrator in a data directory that has no database. */
+export const STRAY_FILE = `${DATA}/notes.txt`;
 export const MEGABYTE = 1024 * 1024;
 export const SEGMENT_BYTES = 16 * MEGABYTE;
 /** Every length is a multiple of this, so no short record crosses a page. */
@@ -29,6 +32,8 @@ export type Slot = {
 
 export type Data = {
   readonly system: string;
+  /** The major version, if it is not the designed one. */
+  readonly version?: number;
   readonly wal: WalRecord[];
   readonly slots: Map<string, Slot>;
   state: 'in production' | 'in archive recovery' | 'shut down' | 'shut down in recovery';
@@ -46,11 +51,15 @@ export function createData(system: string, serial: number): Data {
 }
 
 /** Adds a commit and a clean shutdown, as a server outside the cluster would. */
-export function withCommit(data: Data, nextSerial: () => number): Data {
+export function withCommit(
+  data: Data,
+  nextSerial: () => number,
+  timeline = lastRecord(data).timeline,
+): Data {
   for (const kind of ['commit', 'checkpoint'] as const) {
     const last = lastRecord(data);
     const place = { index: last.index + 1, start: last.end, end: last.end + RECORD_BYTES };
-    data.wal.push({ ...last, ...place, kind, serial: nextSerial() });
+    data.wal.push({ ...last, ...place, kind, timeline, serial: nextSerial() });
   }
   return data;
 }

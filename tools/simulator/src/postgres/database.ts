@@ -1,9 +1,11 @@
 /** A replicated PostgreSQL database on all hosts, with its client and its administrator. */
 import { OCF, type Prng } from '@holdfast/base';
 import { between, drawFrom, type Host, type World } from '@holdfast/world';
-import type { PostgresDesign } from '../scenario/postgres.ts';
+import { repairCalls, wereCallsDisturbed } from '../agents/call-faults.ts';
+import { hasSetup, type PostgresDesign } from '../scenario/postgres.ts';
 import type { Stage } from '../steps/step-kind.ts';
-import { copyData, createData, type Data, type WalRecord, withCommit } from './data.ts';
+import { watchBoots } from './boot.ts';
+import { copyData, createData, type Data, STRAY_FILE, type WalRecord, withCommit } from './data.ts';
 import { Ledger, recordedStates } from './ledger.ts';
 import { NodeOf } from './node.ts';
 import { RealAgent } from './real-agent.ts';
@@ -38,6 +40,7 @@ export class Database implements Site {
   readonly archived = new Set<number>();
   readonly subscriber: Subscriber | undefined;
   readonly ledger: Ledger;
+  archiveFault: string | undefined;
   isRepaired = false;
   readonly #agents: ReadonlyMap<string, RealAgent>;
   readonly #random: Prng;
@@ -54,7 +57,8 @@ export class Database implements Site {
     this.#agents = new Map(this.nodes.map((node) => [node.host.name, new RealAgent(node)]));
     this.#random = world.random('postgres');
     world.agentModels.set(resource, (run) => {
-      this.ledger.onParameters(run.op.parameters);
+      const declines = hasSetup(design, 'local-commits') && { synchronous: 'false' };
+      this.ledger.onParameters({ ...declines, ...run.op.parameters });
       this.#agents.get(run.machine.name)?.run(run);
     });
     world.on('operation-ended', ({ node, op, rc }) => {
@@ -64,6 +68,7 @@ export class Database implements Site {
         this.ledger.checkLag(this.nodeOn(world.host(node)), op.parameters);
     });
     this.#installData();
+    for (const node of this.nodes) watchBoots(node, this.ledger);
     this.#advance();
     this.#write();
   }
@@ -87,6 +92,8 @@ export class Database implements Site {
     // The cluster cannot prevent a second primary that an administrator starts.
     if (!server.isByHand) host.services.setPromoted(this.resource, true);
     this.ledger.checkPrimary(server);
+    // A promotion continues if it cannot search the archive.
+    if (wereCallsDisturbed(host)) this.archived.clear();
     this.ledger.checkTimeline(server);
   }
 
@@ -112,7 +119,11 @@ export class Database implements Site {
 
   repair(): void {
     this.isRepaired = true;
+    this.archiveFault = undefined;
     for (const node of this.nodes) {
+      repairCalls(node.host);
+      node.files.delete(STRAY_FILE);
+      node.guest = undefined;
       node.disk = undefined;
       node.isMisconfigured = false;
       if (node.server !== undefined) node.server.obstacle = undefined;

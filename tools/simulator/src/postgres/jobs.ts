@@ -3,9 +3,9 @@
  * stages and their values. A signal or a power cut can end the job between any two stages.
  */
 import { drawFrom, type Range } from '@holdfast/world';
-import { copyData, DATA, lastRecord } from './data.ts';
+import { copyData, DATA, lastRecord, STRAY_FILE } from './data.ts';
 import { type PostgresNode, Server } from './server.ts';
-import { AGENT_FILE, alterSystem, type Settings } from './settings.ts';
+import { AGENT_FILE, alterSystem, readSettings, type Settings } from './settings.ts';
 import { connectTo } from './streams.ts';
 
 /** A stage returns `wait` to be repeated, or the last line of the script's output if it fails. */
@@ -87,6 +87,8 @@ function replaceData(job: Job): string | undefined {
   if (isRewind && node.data && lastRecord(node.data).timeline === lastRecord(source.data).timeline)
     return undefined;
   node.site.onOverwrite(node, source.data);
+  if (node.files.has(STRAY_FILE))
+    node.site.world.report('writes-discarded', `${node.host.name} replaces unknown files`);
   node.host.log(`the data is ${isRewind ? 'rewound to' : 'copied from'} ${source.node.host.name}`);
   const label = isRewind ? 'BACKUP METHOD: pg_rewind\n' : 'LABEL: holdfast\n';
   node.install(copyData(source.data), { backup_label: label });
@@ -116,7 +118,9 @@ function prepare(job: Job): undefined {
     .filter((line) => ![...REPLACED_SETTINGS, 'include'].some((name) => line.startsWith(name)));
   const slot = find(job, /^echo "(primary_slot_name = '\w*')"/m);
   files.set(AGENT_FILE, [own, ...kept, slot].join('\n'));
-  for (const name of REPLACED_SETTINGS) alterSystem(node, name);
+  const keepsSlot = /^(?!holdfast_)./.test(readSettings(node, {})['primary_slot_name'] ?? '');
+  for (const name of REPLACED_SETTINGS)
+    if (name !== 'primary_slot_name' || !keepsSlot) alterSystem(node, name);
   for (const [, paths = ''] of script.matchAll(/^rm -f (\/srv\/.*)$/gm))
     for (const path of paths.split(' ')) files.delete(path);
   const kind = /touch "\$data"\/(\w+)\.signal\.new/.exec(
@@ -130,13 +134,21 @@ function prepare(job: Job): undefined {
 function start({ node, script }: Job): string | undefined {
   const { data } = node;
   if (node.server !== undefined) return undefined;
-  if (data === undefined || node.isMisconfigured) return 'the server did not start';
+  if (data === undefined || node.isMisconfigured || isLocked(node))
+    return 'the server did not start';
   const needed = lastRecord(data).connections;
   const isRaised = needed > node.maxConnections && node.has('standby.signal');
   const options = optionsOf(node, script);
   if (options['restore_command'] === '') node.removeFiles(`${DATA}/pg_wal/`);
   new Server(node, data, { ...options, ...(isRaised && { max_connections: String(needed) }) });
   return undefined;
+}
+
+/** A server refuses to start while a backend of the last one runs, or while postmaster.pid may name a process. */
+function isLocked(node: PostgresNode): boolean {
+  const text = node.files.get(`${DATA}/postmaster.pid`);
+  const isNamed = text === '' || node.processes.has(Number.parseInt(text ?? ''));
+  return isNamed || node.ownProcesses().some(({ name }) => name === 'postgres');
 }
 
 function optionsOf({ site }: PostgresNode, script: string): Settings {

@@ -4,12 +4,15 @@ import type { Host, World } from '@holdfast/world';
 import { Cibadmin } from '../agents/cibadmin.ts';
 import type { PostgresDesign } from '../scenario/postgres.ts';
 import { DATA, type Data, historyText, type WalRecord } from './data.ts';
+import { dataFiles, hostFiles } from './installation.ts';
 
-export const DISK_CONDITIONS = ['low', 'full', 'read-only', 'hung'] as const;
+export const DISK_CONDITIONS = ['low', 'full', 'read-only', 'broken', 'hung'] as const;
 
 export type Process = {
   readonly name: string;
   readonly words: readonly string[];
+  /** Whether the process belongs to an unrelated server, whose directory is `OTHER_DATA`. */
+  readonly isUnrelated?: boolean;
   readonly onSignal: (signal: string) => void;
 };
 
@@ -21,6 +24,8 @@ export type SiteOf<Server> = {
   readonly nodes: readonly NodeOf<Server>[];
   /** The timelines in the WAL archive. */
   readonly archived: Set<number>;
+  /** With `hung`, `restore_command` does not finish, and with `full`, `archive_command` fails. */
+  archiveFault: string | undefined;
   readonly subscriber: { isConnected: boolean; isAheadOf(server: Server): boolean } | undefined;
   readonly nextSerial: () => number;
   readonly onPrimary: (node: NodeOf<Server>) => void;
@@ -29,11 +34,6 @@ export type SiteOf<Server> = {
   readonly onOverwrite: (node: NodeOf<Server>, source: Data) => void;
 };
 
-/** Only `ssl = off` keeps the agent from generating a key, which is slow. */
-const CONFIGURATION_FILES = {
-  'postgresql.conf': 'ssl = off\n',
-  'pg_hba.conf': 'host all all all trust\nhost replication all all trust\n',
-};
 const HISTORY_FILE = /^\/srv\/db\/pg_wal\/([0-9A-F]{8})\.history$/;
 
 export class NodeOf<Server> {
@@ -52,6 +52,8 @@ export class NodeOf<Server> {
   maxConnections = 100;
   /** Whether postgresql.conf has an error, so that no server starts. */
   isMisconfigured = false;
+  /** The `application_name` of a client that streams WAL from this node, but is not a node. */
+  guest: string | undefined;
   #lastPid = 100;
 
   constructor(site: SiteOf<Server>, host: Host) {
@@ -59,6 +61,7 @@ export class NodeOf<Server> {
     this.host = host;
     this.random = site.world.random(`postgres ${host.name}`);
     this.cibadmin = new Cibadmin(site.world, host, { OCF_RESOURCE_INSTANCE: site.resource });
+    for (const [path, text] of Object.entries(hostFiles(site.design))) this.files.set(path, text);
     site.world.on('powered-off', ({ node }) => {
       if (node !== host.name) return;
       this.server = undefined;
@@ -81,6 +84,16 @@ export class NodeOf<Server> {
     return this.files.has(`${DATA}/${name}`);
   }
 
+  list(directory: string): readonly string[] {
+    const below = [...this.files.keys()].filter((path) => path.startsWith(`${directory}/`));
+    return [...new Set(below.map((path) => path.slice(directory.length + 1).replace(/\/.*/, '')))];
+  }
+
+  /** Returns the server, its remaining backends and the agent's jobs. */
+  ownProcesses(): readonly Process[] {
+    return [...this.processes.values()].filter(({ isUnrelated }) => isUnrelated !== true);
+  }
+
   removeFiles(prefix: string): void {
     for (const path of this.files.keys()) if (path.startsWith(prefix)) this.files.delete(path);
   }
@@ -90,9 +103,10 @@ export class NodeOf<Server> {
     this.removeFiles(`${DATA}/`);
     this.data = data;
     if (data === undefined) return;
+    const { design } = this.site;
     const files = {
-      PG_VERSION: `${this.site.design.version}\n`,
-      ...CONFIGURATION_FILES,
+      PG_VERSION: `${data.version ?? design.version}\n`,
+      ...dataFiles(design),
       ...extras,
     };
     for (const [name, text] of Object.entries(files)) this.files.set(`${DATA}/${name}`, text);

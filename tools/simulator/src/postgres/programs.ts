@@ -43,13 +43,20 @@ const READERS: readonly (readonly [RegExp, Program])[] = [
 export function runProgram(node: PostgresNode, words: readonly string[]): Printed | undefined {
   const line = words.join(' ');
   if (/^\S+psql /.test(line)) return runPsql(node, line, words.at(-1) ?? '');
+  if (line.includes('holdfast-lookup') && node.site.archiveFault === 'hung') {
+    // A promotion does not wait for the archive, and may then take any of its timelines.
+    node.site.archived.clear();
+    return undefined;
+  }
   const stdout = readOutput(node, line);
   return stdout === undefined ? FAILED : { code: 0, stdout, stderr: '' };
 }
 
 function readOutput(node: PostgresNode, line: string): string | undefined {
   const { data, site } = node;
-  if (line.startsWith('tail ') || line.endsWith('--version')) return '';
+  if (line.startsWith('tail '))
+    return node.isMisconfigured ? 'FATAL:  syntax error' : 'LOG:  ready';
+  if (line.endsWith('--version')) return '';
   if (line.includes('/initdb ')) {
     const serial = site.nextSerial();
     node.install(createData(String(serial), serial));

@@ -1,11 +1,14 @@
 /** Runs the real ocf:holdfast:postgres on a simulated host, with simulated servers and the product's cluster commands. */
 import type { AgentContext, HostSystem, Performed } from '@holdfast/agent';
-import { OCF, ok } from '@holdfast/base';
+import { fail, OCF, ok } from '@holdfast/base';
 import { type AgentRun, drawFrom } from '@holdfast/world';
+import { drawCallFailure } from '../agents/call-faults.ts';
 import { CLUSTER_COMMANDS } from '../agents/cibadmin.ts';
 import { basicContext, type Command, performWithFault } from '../agents/context.ts';
+import { type TrueRole, watchOutcome } from '../agents/outcomes.ts';
 import { AgentPromise, drainAgents, loadAgent, type Perform } from '../agents/realm.ts';
-import { DATA } from './data.ts';
+import { checkUnitGuard } from './boot.ts';
+import { hostParameters } from './installation.ts';
 import { launchJob } from './jobs.ts';
 import { addressOf } from './node.ts';
 import type { PostgresNode } from './server.ts';
@@ -36,7 +39,11 @@ export class RealAgent {
     const node = this.#node;
     const { resource, task, intervalMs } = run.op;
     const addresses = node.site.nodes.map(({ host }, index) => `${host.name}:${addressOf(index)}`);
-    const parameters = { ...run.op.parameters, pgdata: DATA, addresses: addresses.join(' ') };
+    const parameters = {
+      ...run.op.parameters,
+      ...hostParameters(node.site.design),
+      addresses: addresses.join(' '),
+    };
     const cancellation = new AbortController();
     this.#running.set(run, cancellation);
     const perform = (done: (result: Performed) => void): void => {
@@ -47,11 +54,15 @@ export class RealAgent {
         contextOf(run, node, cancellation.signal),
       );
     };
+    const check = watchOutcome(run, () => trueRole(node));
     performWithFault(run, perform, (result) => {
+      check(result.code);
+      if (task === 'promote') checkUnitGuard(node, result);
       this.#running.delete(run);
       if (intervalMs > 0) this.lastMonitor = result;
       if (result.code === OCF.error) node.host.log(`postgres agent: ${result.reason}`);
       updateService(run, node, result.code);
+      adoptServer(run, node, result.code);
       return { restartParameters: [] };
     });
   }
@@ -67,19 +78,34 @@ export class RealAgent {
   }
 }
 
+/** A server that is starting, stopping or recovering a backup has no clients. */
+function trueRole({ server }: PostgresNode): TrueRole {
+  const isServing = server?.status === 'ready' && server.settings['listen_addresses'] !== '';
+  const role = server?.isStandby === true ? 'secondary' : 'primary';
+  return { role: isServing ? role : undefined, epoch: server?.pid };
+}
+
 /** An instance may run without a server, for example while it waits for a copy. */
 function updateService({ services, op }: AgentRun, node: PostgresNode, code: number): void {
   const { resource, task } = op;
   const running: readonly number[] = [OCF.ok, OCF.promoted, OCF.degraded, OCF.promotedDegraded];
   if (task === 'stop' ? code === OCF.ok : code === OCF.notRunning) {
     if (node.server === undefined) services.deactivate(resource);
-    else if (task === 'stop')
+    if (task === 'stop' && node.ownProcesses().length > 0)
       node.site.world.report('stop', `PostgreSQL still runs on ${node.host.name} after its stop`);
   } else if (task === 'start' || task === 'monitor') {
     if (running.includes(code)) services.activate(resource, true);
     const service = services.get(resource);
     if (service !== undefined) service.isHealthy = running.includes(code);
   }
+}
+
+/** A server that was started by hand counts as the cluster's primary once the cluster has chosen it. */
+function adoptServer({ services, op }: AgentRun, { server }: PostgresNode, code: number): void {
+  const isKept = code === OCF.promoted && op.parameters['CRM_meta_role'] === 'Promoted';
+  const isChosen = isKept || (op.task === 'promote' && code === OCF.ok);
+  if (isChosen && server?.isByHand === true && !server.isStandby)
+    services.setPromoted(op.resource, true);
 }
 
 function contextOf(run: AgentRun, node: PostgresNode, signal: AbortSignal): AgentContext {
@@ -94,7 +120,11 @@ function contextOf(run: AgentRun, node: PostgresNode, signal: AbortSignal): Agen
       remove: (path) => AgentPromise.resolve(void files.delete(path)),
     },
     launch: (words) =>
-      AgentPromise.resolve(ok(words[0] === 'setsid' ? launchJob(node, words) : checkpoint(node))),
+      AgentPromise.resolve(
+        drawCallFailure(node.host, 'programs') === undefined
+          ? ok(words[0] === 'setsid' ? launchJob(node, words) : checkpoint(node))
+          : fail('EAGAIN'),
+      ),
     processes: {
       info: (pid) =>
         AgentPromise.resolve(
@@ -144,10 +174,16 @@ function systemOf(node: PostgresNode): HostSystem {
   };
 }
 
+/** An overloaded postmaster keeps creating and reaping backends. If they are all blocked, none exits. */
+function childrenOf(trouble: string | undefined, nowMs: number): string {
+  const seconds = Math.floor(nowMs / 1000);
+  if (trouble === 'growing') return Array.from({ length: seconds }, (_, pid) => pid).join(' ');
+  return trouble === 'overloaded' ? `${nowMs}` : '';
+}
+
 function readProc({ processes, host, server }: PostgresNode, path: string): string | undefined {
   if (path.endsWith('/boot_id')) return host.bootId();
-  // An overloaded postmaster keeps creating and reaping backends.
-  if (path.endsWith('/children')) return server?.trouble === 'overloaded' ? `${host.now()}` : '';
+  if (path.endsWith('/children')) return childrenOf(server?.trouble, host.now());
   const pid = Number(path.split('/')[2]);
   const process = pid === AGENT_PID ? { name: 'holdfastd', words: [] } : processes.get(pid);
   if (process === undefined) return undefined;

@@ -32,7 +32,13 @@ export type Stream = {
   heardAtMs: number;
 };
 
-export const SERVER_TROUBLES = ['hung', 'overloaded', 'no-connections', 'stalled'] as const;
+export const SERVER_TROUBLES = [
+  'hung',
+  'overloaded',
+  'growing',
+  'no-connections',
+  'stalled',
+] as const;
 
 const CHECKPOINT_BYTES = 2 * SEGMENT_BYTES;
 
@@ -169,6 +175,15 @@ export class Server {
     node.processes.delete(this.pid);
     node.host.log('PostgreSQL exits');
     node.host.services.setPromoted(node.site.resource, false);
+  }
+
+  /** Kills the postmaster. A busy backend continues until its statement ends. */
+  leaveBackend(forMs: number): void {
+    const { node } = this;
+    const end = (): void => void node.processes.delete(pid);
+    const pid: number = node.spawn({ name: 'postgres', words: ['postgres: app'], onSignal: end });
+    node.host.later(forMs, end);
+    this.exit();
   }
 
   #readStandbyNames(): void {

@@ -1,6 +1,7 @@
 /** The settings of a simulated server, from its defaults, its files and its command line. */
 import type { PostgresDesign } from '../scenario/postgres.ts';
 import { DATA } from './data.ts';
+import { configFileOf } from './installation.ts';
 
 type Configured = {
   readonly files: Map<string, string>;
@@ -18,7 +19,7 @@ const DEFAULTS: Settings = {
   ...{ listen_addresses: '*', hba_file: `${DATA}/pg_hba.conf`, data_directory: DATA },
   ...{ max_wal_senders: '10', fsync: 'on', full_page_writes: 'on', max_wal_size: '32' },
   ...{ max_slot_wal_keep_size: '-1', wal_receiver_status_interval: '10' },
-  hot_standby_feedback: 'off',
+  ...{ hot_standby_feedback: 'off', ssl_library: 'OpenSSL', default_transaction_read_only: 'off' },
 };
 const SINCE_17: Settings = { sync_replication_slots: 'off', synchronized_standby_slots: '' };
 
@@ -31,6 +32,8 @@ export function readSettings(node: Configured, options: Settings): Settings {
     server_version_num: String(version * 10_000),
     wal_level: hasSubscriber === true ? 'logical' : 'replica',
     restore_command: hasArchive === true ? 'cp /archive/%f %p' : '',
+    ssl: own !== undefined && node.files.has(`${DATA}.holdfast-tls.conf`) ? 'on' : 'off',
+    ...parseSettings(node.files.get(configFileOf(node.site.design))),
     ...parseSettings(own),
     ...parseSettings(node.files.get(ALTERED_FILE)),
     ...options,

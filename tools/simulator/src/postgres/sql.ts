@@ -20,7 +20,7 @@ const flag = (isTrue: boolean): string => (isTrue ? 't' : 'f');
 const STATEMENTS: readonly (readonly [RegExp, Answer])[] = [
   [/^select json_build_object\('isStandby'.*'segment',/s, ownFacts],
   [/^select json_build_object\('settings'/, configuration],
-  [/^select last_failed_wal/, () => ''],
+  [/^select last_failed_wal/, ({ node }) => (node.site.archiveFault === 'full' ? 'a segment' : '')],
   [/^select json_build_object\('isStandby'.*'segments',/s, upstreamFacts],
   [/^select json_build_object\('current'/, awaitedSlots],
   [/^select application_name from pg_stat_replication/, behindSubscribers],
@@ -31,6 +31,7 @@ const STATEMENTS: readonly (readonly [RegExp, Answer])[] = [
   [/^select pg_wal_replay_resume/, (server) => removeObstacle(server, 'paused')],
   [/pg_terminate_backend.*'client backend'/s, (server) => removeObstacle(server, 'conflict')],
   [/pg_terminate_backend.*'slotsync worker'/, () => ''],
+  [/^select pg_terminate_backend\(unnest/, ({ senders }) => void senders.clear()],
   [/^select pg_log_standby_snapshot/, (server) => void server.append('other')],
   [/pg_is_wal_replay_paused\(\)$/, ({ obstacle }) => flag(obstacle === 'paused')],
   [/^select pg_current_wal_insert_lsn/, ({ data }) => String(lastRecord(data).end)],
@@ -67,11 +68,12 @@ function ownFacts(server: Server): string {
   const { data, settings, isStandby } = server;
   const last = lastRecord(data);
   const { names } = readStandbyNames(settings);
-  const standbys = [...server.senders].map(({ name, pid, hasCaughtUp, flushed, replayed }) => ({
+  const senders = [...server.senders].map(({ name, pid, hasCaughtUp, flushed, replayed }) => ({
     ...{ node: name, pid, address: name, isStreaming: hasCaughtUp },
     isSynchronous: hasCaughtUp && names.includes(name),
     ...{ flushed: formatLocation(flushed), replayed: formatLocation(replayed) },
   }));
+  const standbys = [...senders, ...guestSenders(server)];
   return JSON.stringify({
     ...{ isStandby, system: data.system, segment: segmentName(last.timeline, last.start) },
     ...{ written: null, received: null, replayed: null, isPaused: null, waitEvent: null },
@@ -84,6 +86,12 @@ function ownFacts(server: Server): string {
     standbyNames: settings['synchronous_standby_names'],
     standbys: isStandby || standbys.length === 0 ? null : standbys,
   });
+}
+
+/** The guest is still catching up, so it confirms no commit. */
+function guestSenders({ node: { guest } }: Server): readonly object[] {
+  const state = { isStreaming: false, isSynchronous: false, flushed: null, replayed: null };
+  return guest === undefined ? [] : [{ node: guest, pid: 2, address: null, ...state }];
 }
 
 function recoveryFacts({ data, replayed, obstacle, hasAskedForStream }: Server): object {
@@ -112,7 +120,8 @@ function configuration(server: Server): string {
     retainedBytes: restart < data.oldest ? null : lastRecord(data).end - restart,
   }));
   return JSON.stringify({
-    ...{ settings, synchronousCommit: settings['synchronous_commit'], isReadOnly: false },
+    ...{ settings, synchronousCommit: settings['synchronous_commit'] },
+    isReadOnly: settings['default_transaction_read_only'] === 'on',
     weakCommits: node.site.design.hasWeakCommits === true ? ['role reports'] : null,
     raised: isRaised ? [`max_connections = ${settings['max_connections'] ?? ''}`] : null,
     slots: slots.length === 0 ? null : slots,

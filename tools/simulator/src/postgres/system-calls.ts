@@ -2,8 +2,10 @@
 import { constants } from 'node:fs';
 import { fail, ok, type Result } from '@holdfast/base';
 import { between } from '@holdfast/world';
+import { drawCallFailure } from '../agents/call-faults.ts';
 import { AgentPromise, type Substitutes } from '../agents/realm.ts';
-import { DATA, formatControlData, MEGABYTE, RECORD_BYTES } from './data.ts';
+import { hasSetup } from '../scenario/postgres.ts';
+import { DATA, formatControlData, MEGABYTE, OTHER_DATA, RECORD_BYTES } from './data.ts';
 import type { PostgresNode } from './server.ts';
 import { answerSql } from './sql.ts';
 
@@ -13,9 +15,14 @@ export type Resume = (waitMs: number, act: () => void) => void;
 type SessionError = { readonly kind: 'timeout' | 'error'; readonly message: string };
 
 const DISK_MEGABYTES = 1024;
-const FREE_MEGABYTES = { low: 40, full: 0, 'read-only': 500, hung: 500 };
-const WRITE_ERRORS: Readonly<Record<string, string>> = { full: 'ENOSPC', 'read-only': 'EROFS' };
+const FREE_MEGABYTES = { low: 40, full: 0, 'read-only': 500, broken: 500, hung: 500 };
+const WRITE_ERRORS: Readonly<Record<string, string>> = {
+  full: 'ENOSPC',
+  'read-only': 'EROFS',
+  broken: 'EIO',
+};
 const HUNG_POLL_MS = 500;
+const DAY_MS = 86_400_000;
 
 export function systemCalls(node: PostgresNode, resume: Resume): Substitutes {
   const write = writer(node, resume);
@@ -33,6 +40,14 @@ export function systemCalls(node: PostgresNode, resume: Resume): Substitutes {
             if (signal?.aborted !== true) resolve();
           });
         }),
+    },
+    // A real key takes too long to generate. This certificate consists of its expiry date.
+    '@holdfast/certificates': {
+      makeCertificate: ({ days }: { readonly days: number }, nowMs: number) => ({
+        key: 'PRIVATE KEY ',
+        cert: String(nowMs + days * DAY_MS),
+      }),
+      pemChainValidUntilMs: (pem: string) => Number(pem.split(' ')[2]),
     },
     'node:net': { createConnection: () => connection(node, resume) },
     '/server/session.js': { PsqlSession: sessionClass(node, resume) },
@@ -70,11 +85,14 @@ function fileCalls(node: PostgresNode, write: Write): Readonly<Record<string, un
   return {
     constants,
     readFile: (path: string) => found(path.endsWith('/pg_control') ? control() : files.get(path)),
-    // The directory of every process is the data directory.
-    stat: () => found({ uid: 1, gid: 1, dev: 1, ino: 1, size: 0 }),
+    stat: (path: string) => {
+      const ino = inodeOf(node, path);
+      return found(ino && { uid: 1, gid: 1, dev: 1, ino, size: 0 });
+    },
     realpath: found,
     readlink: () => failure('EINVAL'),
-    readdir: (path: string) => found(path === `${DATA}.saved` ? [...node.saved.keys()] : []),
+    readdir: (path: string) =>
+      found(path === `${DATA}.saved` ? [...node.saved.keys()] : node.list(path)),
     statfs: () => {
       const bavail = node.disk === undefined ? DISK_MEGABYTES / 2 : FREE_MEGABYTES[node.disk];
       return found({ bsize: MEGABYTE, blocks: DISK_MEGABYTES, bavail });
@@ -90,9 +108,17 @@ function fileCalls(node: PostgresNode, write: Write): Readonly<Record<string, un
   };
 }
 
+/** Returns 2 for the directory of the unrelated server, 1 for any other path, and undefined if it is unreadable. */
+function inodeOf({ processes, site }: PostgresNode, path: string): number | undefined {
+  const pid = /^\/proc\/(\d+)\/cwd$/.exec(path)?.[1];
+  if (pid === undefined) return path === OTHER_DATA ? 2 : 1;
+  const process = hasSetup(site.design, 'container') ? undefined : processes.get(Number(pid));
+  return process && (process.isUnrelated === true ? 2 : 1);
+}
+
 /** A connection to the postmaster, which responds with one byte unless it is hung or overloaded. */
 function connection(node: PostgresNode, resume: Resume): object {
-  const listeners = new Map<string, (value?: Buffer) => void>();
+  const listeners = new Map<string, (value?: unknown) => void>();
   const socket = {
     on: (event: string, listener: () => void) => {
       listeners.set(event, listener);
@@ -102,7 +128,9 @@ function connection(node: PostgresNode, resume: Resume): object {
       resume(1, () => {
         const { server } = node;
         if (server === undefined) listeners.get('close')?.();
-        else if (server.trouble !== 'hung' && server.trouble !== 'overloaded')
+        else if (server.trouble === 'overloaded')
+          listeners.get('error')?.(Object.assign(new Error('EAGAIN'), { code: 'EAGAIN' }));
+        else if (server.trouble !== 'hung' && server.trouble !== 'growing')
           listeners.get('data')?.(Buffer.from('N'));
       });
     },
@@ -127,9 +155,15 @@ function sessionClass(node: PostgresNode, resume: Resume): unknown {
           if (server?.isAlive() !== true || server.status !== 'ready')
             end('error', 'the connection was closed');
           else if (server.trouble === 'no-connections') end('error', 'too many clients');
-          else if (server.trouble === 'hung')
-            resume(timeoutMs, end.bind(undefined, 'timeout', 'no response'));
-          else resolve(ok(answerSql(server, sql)));
+          else {
+            const fault =
+              server.trouble === 'hung' ? 'hangs' : drawCallFailure(node.host, 'queries');
+            const answer = fault === undefined || fault === 'after' ? answerSql(server, sql) : '';
+            if (fault === undefined) resolve(ok(answer));
+            else if (fault === 'hangs')
+              resume(timeoutMs, end.bind(undefined, 'timeout', 'no response'));
+            else end('error', 'terminating connection due to administrator command');
+          }
         });
       });
     }

@@ -7,7 +7,7 @@ import type { Edit } from '../mutants/mutation.ts';
 import { STEP_KINDS } from '../steps/kinds.ts';
 import { MOVE_KINDS } from '../technician/technician.ts';
 import { findInconsistency, SELECTORS } from './consistency.ts';
-import { POSTGRES_ORIGINS } from './postgres.ts';
+import { POSTGRES_ORIGINS, POSTGRES_SETUPS } from './postgres.ts';
 import {
   CLIENT_NETWORKS,
   CONSTRAINT_FORMS,
@@ -20,6 +20,7 @@ import {
   TICKET_LOSS_POLICIES,
   type Scenario,
 } from './scenario.ts';
+import { DRBD_CONFIGURATIONS } from './volume.ts';
 
 /** A scenario, optionally with a description of the bug that it reproduced. */
 export type ScenarioFile = Scenario & {
@@ -62,9 +63,18 @@ const RESOURCE = object(
     failingHandlers: FLAG,
     diskFaultVersion: { enum: [8, 9] },
     hasDiskSteps: FLAG,
+    volume: object(
+      { configuration: { enum: DRBD_CONFIGURATIONS }, parameters: OPTIONS },
+      { hasLongPing: FLAG, isAdopted: FLAG, isForeign: FLAG },
+    ),
     postgres: object(
       { version: integer(14, 18), origin: { enum: POSTGRES_ORIGINS }, parameters: OPTIONS },
-      { hasArchive: FLAG, hasSubscriber: FLAG, hasWeakCommits: FLAG },
+      {
+        hasArchive: FLAG,
+        hasSubscriber: FLAG,
+        hasWeakCommits: FLAG,
+        setups: { type: 'array', items: { enum: POSTGRES_SETUPS } },
+      },
     ),
     allowsMigration: FLAG,
     isChecked: FLAG,

@@ -2,6 +2,7 @@
 import type { InjectedBug } from '@holdfast/simulated-drbd';
 import type { ClientLayout, Level } from '@holdfast/world';
 import type { PostgresDesign } from './postgres.ts';
+import type { VolumeDesign } from './volume.ts';
 
 export const NODE_NAMES = ['haone', 'hatwo', 'hathree', 'hafour', 'hafive'] as const;
 
@@ -69,6 +70,7 @@ export type ResourceDesign = {
   readonly diskFaultVersion?: 8 | 9;
   /** Whether the disks of such a volume are left to the steps, without the exercise. */
   readonly hasDiskSteps?: boolean;
+  readonly volume?: VolumeDesign;
   /** Required for the kind `postgres`. */
   readonly postgres?: PostgresDesign;
   /** Whether the volume agent has `allow_migration`. The exercise is then `live-migration`. */

@@ -5,6 +5,7 @@ import {
   formatXml,
   isCibNodeDaemonStopped,
   newXmlElement,
+  type XmlElement,
 } from '@holdfast/cib';
 import { drbdYieldPath } from '@holdfast/drbd';
 import { readNodeMachine } from '@holdfast/node';
@@ -53,9 +54,16 @@ export function allowedNode(
   { host: { daemon }, design }: Place,
   kind: ConstraintKind,
 ): string | undefined {
-  const elements = daemon === undefined ? [] : [...everyElement(daemon.node.controller.store.root)];
-  const id = idOf(design, kind);
-  const found = elements.find(({ attributes }) => attributes['id'] === id);
+  return daemon && findOwner(daemon.node.controller.store.root, idOf(design, kind));
+}
+
+/** Returns true if the configuration on the host's disk allows only `node` to be promoted. */
+export function isConstraintStored({ host, design }: Place, node: string): boolean {
+  return findOwner(host.disk.read().root, idOf(design, 'original')) === node;
+}
+
+function findOwner(root: XmlElement, id: string): string | undefined {
+  const found = [...everyElement(root)].find(({ attributes }) => attributes['id'] === id);
   return (
     found &&
     [...everyElement(found)].find(({ attributes }) => 'value' in attributes)?.attributes['value']

@@ -25,6 +25,8 @@ type HandlerParts = {
   readonly design: ResourceDesign;
   readonly cibadmin: Cibadmin;
   readonly files: ReadonlyMap<string, string>;
+  /** Returns true if drbd.conf has a working handler of this name for the resource. */
+  readonly isConfigured: (name: 'fence' | 'unfence') => boolean;
   readonly isLonePrimary: () => boolean;
   readonly readDisk: () => DiskState;
   readonly random: Prng;
@@ -33,6 +35,8 @@ type HandlerParts = {
 type Exit = (code: number) => void;
 
 export class Handlers {
+  /** Whether the fence-peer handler is running. */
+  isFencing = false;
   readonly #parts: HandlerParts;
   readonly #queue: (() => void)[] = [];
 
@@ -54,10 +58,12 @@ export class Handlers {
   }
 
   #fencePeer(isNeeded: () => boolean, onExit: Exit): void {
-    const { host, peer, design } = this.#parts;
+    const { host, peer, design, isConfigured } = this.#parts;
     this.#enqueue((end) => {
       const deadline = host.now() + HANDLER_TIMEOUT_MS;
+      this.isFencing = true;
       const exit: Exit = (code) => {
+        this.isFencing = false;
         end();
         onExit(code);
       };
@@ -69,16 +75,17 @@ export class Handlers {
       };
       // A primary cannot be promoted without its peer if the handler always fails, so only a running one is affected.
       const isRunning = host.services.get(design.id)?.isPromoted === true;
-      if (design.failingHandlers === true && isRunning) exit(FENCE_PEER_FAILED);
+      if ((design.failingHandlers === true && isRunning) || !isConfigured('fence'))
+        exit(FENCE_PEER_FAILED);
       else poll();
     });
   }
 
   unfencePeer(isNeeded: () => boolean): void {
-    const { host, design, cibadmin } = this.#parts;
+    const { host, design, cibadmin, isConfigured } = this.#parts;
     this.#enqueue((end) => {
-      if (design.failingHandlers === true || allowedNode(this.#parts, 'original') !== host.name)
-        end();
+      const fails = design.failingHandlers === true || !isConfigured('unfence');
+      if (fails || allowedNode(this.#parts, 'original') !== host.name) end();
       else cibadmin.run(deleteWords('original', design, host.name), isNeeded, end);
     });
   }

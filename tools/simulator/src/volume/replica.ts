@@ -22,7 +22,9 @@ import { Alarm, type Host, type World } from '@holdfast/world';
 import { Cibadmin } from '../agents/cibadmin.ts';
 import type { ResourceDesign } from '../scenario/scenario.ts';
 import { allowedNode, DRBD_RESOURCE } from './constraint.ts';
+import { configOf, DrbdConf } from './drbd-conf.ts';
 import { Handlers } from './handlers.ts';
+import { ReplicaPast } from './replica-past.ts';
 import { Saves } from './saves.ts';
 
 export const DISK_BYTES = 2 * BLOCK_BYTES;
@@ -36,6 +38,8 @@ export type ReplicaParts = {
   readonly send: (message: DrbdMessage) => void;
   /** Called when the replica refuses to connect to its peer. */
   readonly onRefusal: () => void;
+  /** Called when DRBD reads a drbd.conf from which an administrator has removed the fencing policy. */
+  readonly onUnguarded: () => void;
 };
 
 type Caller = (result: CommandResult) => void;
@@ -58,8 +62,13 @@ export class Replica {
   /** The files of the real agent. */
   readonly files = new Map<string, string>();
   readonly saves: Saves = new Saves(this);
-  /** Called before the agent detaches the disk. */
-  onDetach: (() => void) | undefined;
+  readonly conf: DrbdConf;
+  onAgentCommand: ((words: readonly string[]) => void) | undefined;
+  /** The key in `DEVICE_ERRORS` of the error with which the backing device cannot be opened. */
+  deviceError: string | undefined;
+  /** Whether the last guard of a foreign volume has warned that it is unsafe. */
+  isUnguarded = false;
+  readonly past: ReplicaPast;
   #hasFailed = false;
   #hasBeenHealthy = true;
   #condition: DiskCondition = 'healthy';
@@ -78,6 +87,8 @@ export class Replica {
     this.#parts = parts;
     this.#random = world.random(`replica ${host.name}`);
     this.#metadata = parts.metadata;
+    this.past = new ReplicaPast(host, world.host(parts.peer));
+    this.conf = new DrbdConf(this.files, configOf(parts), parts.design.volume);
     this.#kernel = this.#boot();
     world.on('replaced', ({ node }) => {
       if (node !== host.name) return;
@@ -103,13 +114,25 @@ export class Replica {
     return this.#kernel.state.allowsTwoPrimaries;
   }
 
+  isFencing(): boolean {
+    return this.#kernel.handlers.isFencing;
+  }
+
+  activateFencing(): void {
+    this.#step({ kind: 'set-fencing', fencing: 'resource-and-stonith' });
+  }
+
   /** Runs `drbdadm`. The command completes even if its caller is killed in the meantime. */
   command(words: string, done?: (isSuccess: boolean) => void): void {
     this.execute(['drbdadm', ...words.split(' '), DRBD_RESOURCE], ({ code }) => done?.(code === 0));
   }
 
   execute(args: readonly string[], done: Caller): void {
-    if (args.includes('detach')) this.onDetach?.();
+    const fencing = this.conf.policy();
+    if (args.includes('up') || args.includes('adjust')) {
+      if (fencing === 'dont-care' && this.conf.isReverted) this.#parts.onUnguarded();
+      this.#step({ kind: 'configure', fencing });
+    }
     this.#step({ kind: 'command', id: this.#register(done), args });
   }
 
@@ -130,6 +153,7 @@ export class Replica {
     this.host.log(`the volume's disk is now ${condition}`);
     this.#condition = condition;
     this.#hasBeenHealthy &&= condition === 'slow' || condition === 'healthy';
+    this.past.hangs += Number(condition === 'hanging');
     this.#hasFailed ||= condition === 'failing';
     this.#step({ kind: 'disk', condition });
   }
@@ -168,23 +192,15 @@ export class Replica {
   }
 
   #boot(): Kernel {
-    const { world, host, peer, design } = this.#parts;
-    const place = { address: '127.0.0.1', disk: '/dev/vdb' };
+    const { world, host } = this.#parts;
     const state = bootDrbd({
-      config: {
-        resource: DRBD_RESOURCE,
-        local: { name: host.name, ...place },
-        peer: { name: peer, ...place },
-        port: 7788,
-        fencing: 'resource-and-stonith',
-        version: design.diskFaultVersion,
-        injectedBug: design.injectedBug,
-      },
+      config: configOf(this.#parts),
       image: this.image.slice(),
       metadata: this.#metadata,
       random: this.#random,
     });
     state.backing.condition = this.#condition;
+    this.past.note(state);
     for (const path of this.files.keys()) if (path.startsWith('/run/')) this.files.delete(path);
     const alarm = new Alarm(world, `DRBD on ${host.name}`, host.later.bind(host), () => {
       this.#step({ kind: 'tick' });
@@ -193,6 +209,7 @@ export class Replica {
       ...this.#parts,
       cibadmin: this.cibadmin,
       files: this.files,
+      isConfigured: (name) => !this.past.isRenamed && this.conf.hasHandler(name),
       isLonePrimary: () => state.role === 'Primary' && state.peerRole === 'Unknown',
       readDisk: () => state.disk,
       random: this.#random,
@@ -206,6 +223,7 @@ export class Replica {
     const wasConnecting = state.connection === 'WFReportParams';
     const effects = stepDrbd(state, input, this.host.now());
     checkDrbdInvariants(state);
+    this.past.note(state);
     for (const effect of effects) this.#perform(kernel, effect);
     this.#updateService(state);
     // After a handover, the agent has to restore a connection that was refused because of roles or options.

@@ -1,5 +1,6 @@
 /** Models the background job with which the volume agent saves the losing copy of a split brain. */
 import { drawFrom, type Host } from '@holdfast/world';
+import { drawCallFailure } from '../agents/call-faults.ts';
 
 type Replica = {
   readonly host: Host;
@@ -27,7 +28,8 @@ export class Saves {
     this.#jobs.set(pid, host.bootId());
     files.set(`${directory}/save.log`, '');
     host.later(drawFrom(host.random, [100, 2000], [2000, 20_000]), () => {
-      if (this.#jobs.delete(pid)) this.#images.set(path, image.slice());
+      if (this.#jobs.delete(pid) && drawCallFailure(host, 'files') === undefined)
+        this.#images.set(path, image.slice());
     });
     return pid;
   }
@@ -53,6 +55,8 @@ export class Saves {
     if (program === 'ls')
       return first.endsWith('.saved') ? [...this.#images.keys()].join('\n') : undefined;
     if (program === 'cat' && /^\/sys\/block\/drbd\d+\/size$/.test(first)) return '16';
-    return words.some((word) => word.includes('df -B1')) ? `${2 ** 40} ${2 ** 40}` : undefined;
+    if (!words.some((word) => word.includes('df -B1'))) return undefined;
+    const isFull = drawCallFailure(this.#replica.host, 'files') !== undefined;
+    return `${isFull ? 0 : 2 ** 40} ${2 ** 40}`;
   }
 }

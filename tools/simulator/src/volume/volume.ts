@@ -2,8 +2,10 @@
 import { isDrbdUpToDate } from '@holdfast/drbd';
 import { type DrbdMessage, synchronizedMetadata } from '@holdfast/simulated-drbd';
 import type { AgentRun, World } from '@holdfast/world';
+import { repairCalls } from '../agents/call-faults.ts';
 import type { Waivers } from '../run/waivers.ts';
 import { type ClusterDesign, primitivesOf, type ResourceDesign } from '../scenario/scenario.ts';
+import { findUnsafeCommand } from './agent-commands.ts';
 import { allowedNode, deleteWords } from './constraint.ts';
 import { runRealAgent } from './real-agent.ts';
 import { Replica } from './replica.ts';
@@ -45,6 +47,7 @@ export class Volume {
   readonly allowsMigration: boolean;
   /** The primitive that writes to the volume. */
   readonly user: string;
+  isRepaired = false;
   readonly #parts: VolumeParts;
 
   constructor(parts: VolumeParts, design: ResourceDesign) {
@@ -56,23 +59,33 @@ export class Volume {
     this.#parts = parts;
     this.user = user;
     this.allowsMigration = design.allowsMigration === true;
+    const onUnguarded = (): void => {
+      parts.waivers.waive('one-quorum', 'DRBD runs without a fencing policy');
+    };
     this.replicas = world.hosts.map((host, index) => {
       const peer = world.hosts[1 - index]?.name ?? '';
       const send = this.#connect(host.name, peer);
       const onRefusal = (): void => {
         this.#onSplitBrain(host.name);
       };
-      return new Replica({ world, host, peer, design, metadata, send, onRefusal });
+      return new Replica({ world, host, peer, design, metadata, send, onRefusal, onUnguarded });
     });
     this.writer = new Writer(world, this.replicas, user);
     if (design.hasDiskSteps === true) this.writer.onWrite = this.#checkConstraint.bind(this);
     this.hasExercise = design.diskFaultVersion !== undefined && design.hasDiskSteps !== true;
-    for (const replica of this.replicas) replica.onDetach = this.#checkDetach.bind(this, replica);
+    for (const replica of this.replicas) {
+      replica.onAgentCommand = this.#checkCommand.bind(this, replica);
+      if (design.volume?.isAdopted === true) replica.command('up');
+    }
+    // With this parameter, the agent leaves drbd.conf as it is.
+    const { parameters, configuration } = design.volume ?? {};
+    if (parameters?.['allow_data_loss'] === 'true' && configuration === 'no-fencing') onUnguarded();
     if (design.diskFaultVersion !== undefined)
       world.agentModels.set(user, this.#runFilesystemAgent.bind(this));
     world.agentModels.set(design.id, (run) => {
+      const replica = this.replicaOn(run.machine.name);
       if (world.retired.some((old) => old === run.machine)) world.serviceModel(run);
-      else runRealAgent(run, this.replicaOn(run.machine.name));
+      else runRealAgent(run, replica, this.replicaOn(replica.peer));
     });
     world.on('service-promoted', ({ resource }) => {
       if (resource === design.id) this.checkPrimary();
@@ -126,6 +139,7 @@ export class Volume {
       const allowed = allowedNode(replica, 'original') ?? allowedNode(replica, 'copy');
       if (status !== undefined && isDrbdUpToDate(agentStatusOf(status)) && allowed !== undefined)
         return `the copies are in sync, but only ${allowed} may be promoted`;
+      if (this.isRepaired && !replica.isInSync()) return `the copy on ${host.name} is not in sync`;
     }
     return undefined;
   }
@@ -133,8 +147,14 @@ export class Volume {
   /** Makes the disks work again. An operator then replaces a lost disk whenever its peer is an up-to-date primary. */
   repair(): void {
     if (this.replicas[0]?.design.hasDiskSteps !== true) return;
+    this.isRepaired = true;
     for (const replica of this.replicas) {
       replica.setCondition('healthy');
+      replica.conf.error = undefined;
+      replica.conf.isImmutable = false;
+      replica.deviceError = undefined;
+      replica.past.isRenamed = false;
+      repairCalls(replica.host);
       const { role, disk } = this.replicaOn(replica.peer).status() ?? {};
       const isRunning = replica.host.services.get(replica.design.id)?.isHealthy === true;
       const isLost = isRunning && (replica.status()?.disk ?? 'Diskless') === 'Diskless';
@@ -157,14 +177,10 @@ export class Volume {
       );
   }
 
-  /** Checks that the agent gives up only a disk that hangs, and only if the peer has all the data. */
-  #checkDetach({ condition, host, peer }: Replica): void {
-    const { world } = this.#parts;
-    const other = this.replicaOn(peer);
-    if (condition !== 'hanging')
-      world.report('needless-detach', `${host.name} detaches a ${condition} disk`);
-    else if (other.status()?.disk !== 'UpToDate' || this.writer.missingOn(other).length > 0)
-      world.report('needless-detach', `${host.name} detaches the only good copy`);
+  #checkCommand(own: Replica, words: readonly string[]): void {
+    const pair = { own, other: this.replicaOn(own.peer), writer: this.writer };
+    const found = findUnsafeCommand(words, { ...pair, isWaived: this.#isWaived() });
+    if (found !== undefined) this.#parts.world.report(...found);
   }
 
   /** After a broken handover, the copy that has lost stays primary until it is demoted, but cannot write. */

@@ -19,7 +19,7 @@ void t.test('a guest keeps its writes through completed, canceled and broken mig
 });
 
 void t.test('two primaries that skip the fence-peer handler are detected', (t) => {
-  const drawn = drawScenario({ seed: 37, level: 'memberships', exercise: 'live-migration' });
+  const drawn = drawScenario({ seed: 11, level: 'memberships', exercise: 'live-migration' });
   const resources = drawn.cluster.resources.map((each) =>
     each.kind === 'volume' ? { ...each, injectedBug: 'promote-outdated' as const } : each,
   );

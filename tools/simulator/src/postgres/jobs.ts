@@ -118,9 +118,7 @@ function prepare(job: Job): undefined {
     .filter((line) => ![...REPLACED_SETTINGS, 'include'].some((name) => line.startsWith(name)));
   const slot = find(job, /^echo "(primary_slot_name = '\w*')"/m);
   files.set(AGENT_FILE, [own, ...kept, slot].join('\n'));
-  const keepsSlot = /^(?!holdfast_)./.test(readSettings(node, {})['primary_slot_name'] ?? '');
-  for (const name of REPLACED_SETTINGS)
-    if (name !== 'primary_slot_name' || !keepsSlot) alterSystem(node, name);
+  resetAlteredSettings(node);
   for (const [, paths = ''] of script.matchAll(/^rm -f (\/srv\/.*)$/gm))
     for (const path of paths.split(' ')) files.delete(path);
   const kind = /touch "\$data"\/(\w+)\.signal\.new/.exec(
@@ -129,6 +127,13 @@ function prepare(job: Job): undefined {
   if (kind !== null) files.set(`${DATA}/${kind[1] ?? ''}.signal`, '');
   if (kind?.[1] !== 'standby' && script.includes('rm -f "$data/standby.signal"'))
     files.delete(`${DATA}/standby.signal`);
+}
+
+/** A slot of the administrator is kept. */
+function resetAlteredSettings(node: PostgresNode): void {
+  const keepsSlot = /^(?!holdfast_)./.test(readSettings(node, {})['primary_slot_name'] ?? '');
+  for (const name of REPLACED_SETTINGS)
+    if (name !== 'primary_slot_name' || !keepsSlot) alterSystem(node, name);
 }
 
 function start({ node, script }: Job): string | undefined {

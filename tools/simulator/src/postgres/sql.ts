@@ -31,7 +31,7 @@ const STATEMENTS: readonly (readonly [RegExp, Answer])[] = [
   [/^select pg_wal_replay_resume/, (server) => removeObstacle(server, 'paused')],
   [/pg_terminate_backend.*'client backend'/s, (server) => removeObstacle(server, 'conflict')],
   [/pg_terminate_backend.*'slotsync worker'/, () => ''],
-  [/^select pg_terminate_backend\(unnest/, ({ senders }) => void senders.clear()],
+  [/^select pg_terminate_backend\(unnest/, endSenders],
   [/^select pg_log_standby_snapshot/, (server) => void server.append('other')],
   [/pg_is_wal_replay_paused\(\)$/, ({ obstacle }) => flag(obstacle === 'paused')],
   [/^select pg_current_wal_insert_lsn/, ({ data }) => String(lastRecord(data).end)],
@@ -158,6 +158,11 @@ function reload(server: Server, [sql]: RegExpExecArray): string {
   for (const [, name = '', quoted] of changes) alterSystem(server.node, name, quoted);
   server.reload();
   return 't';
+}
+
+function endSenders({ senders }: Server): string {
+  senders.clear();
+  return '';
 }
 
 function promote(server: Server): string {

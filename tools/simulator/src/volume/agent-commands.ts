@@ -23,7 +23,7 @@ export function findUnsafeCommand(
   const isForced = words.includes('--force');
   const found = (checker: string, text: string | undefined): [string, string] | undefined =>
     text === undefined ? undefined : [checker, `${pair.own.host.name} ${text}`];
-  switch (words[1]) {
+  switch (words[1] ?? '') {
     case 'detach':
       return found('needless-detach', findNeedlessDetach(pair, isForced));
     case 'disconnect':

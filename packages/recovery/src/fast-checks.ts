@@ -76,7 +76,8 @@ type Watched = {
 
 export type FastChecks = { watched: ReadonlyMap<string, Watched>; lastAttempt: number };
 
-const INTERVAL_MS = 250;
+/** An HTTP check costs about 2.5 ms of CPU time, and a hot standby may use 1% of a core. */
+const INTERVAL_MS = 333;
 /** One error can be a worker that is being replaced, so a second attempt confirms it. */
 const CONFIRM_MS = 50;
 /** A common cause ends for both nodes at nearly the same time, and the address must not move in between. */

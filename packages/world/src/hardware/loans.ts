@@ -15,6 +15,8 @@ type Host = Machine & { readonly services: Services };
 
 const REQUESTS = 3;
 const REQUEST_MS = 50;
+/** The agent's failures are at least this far apart, so that a retry succeeds. */
+const FAILURE_GAP_MS = 10_000;
 
 export class Loans {
   /** If true, a cut between two nodes also separates them on the client network. */
@@ -23,6 +25,9 @@ export class Loans {
   isServing: (host: Host) => boolean = () => true;
   /** The node that has last announced each address, to which the clients therefore send. */
   readonly announcers = new Map<string, string>();
+  /** When the agent last failed to add or remove a borrowed address, on any host. */
+  failedAt = -Infinity;
+  readonly #now: () => number;
   readonly #network: Network;
   readonly #hosts: () => readonly Host[];
   /** Each entry is a node and a resource. */
@@ -31,6 +36,7 @@ export class Loans {
   readonly #resources = new Map<string, string>();
 
   constructor(context: Context, network: Network, hosts: () => readonly Host[]) {
+    this.#now = () => context.now();
     this.#network = network;
     this.#hosts = hosts;
     const removeAll = ({ node }: { readonly node: string }): void => {
@@ -72,10 +78,22 @@ export class Loans {
     else if (task.kind === 'query') this.#query(machine, task.addresses, finish);
     else
       machine.later(between(machine.random, 10, 40), () => {
-        if (!daemon.isAlive) return;
-        for (const { resource } of task.addresses) this.#change(machine, task.kind, resource);
-        finish({ kind: 'done' });
+        if (daemon.isAlive) finish(this.#changeAll(machine, task));
       });
+  }
+
+  /** A task that fails may already have changed some of its addresses. */
+  #changeAll(
+    machine: Machine,
+    { kind, addresses }: Exclude<LoanTask, { kind: 'check' }>,
+  ): LoanResult {
+    const { random } = machine;
+    const fails = this.#now() >= this.failedAt + FAILURE_GAP_MS && random.chance(1, 4);
+    const count = fails ? between(random, 0, addresses.length - 1) : addresses.length;
+    for (const { resource } of addresses.slice(0, count)) this.#change(machine, kind, resource);
+    if (!fails) return { kind: 'done' };
+    this.failedAt = this.#now();
+    return { kind: 'failed', reason: 'ip has failed' };
   }
 
   #change(machine: Machine, action: LoanTask['kind'], resource: string): void {

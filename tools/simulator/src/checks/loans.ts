@@ -18,6 +18,8 @@ import {
 
 const POLL_MS = 50;
 const HEALING_MS = 1000;
+/** The time within which a failed task of the address agent is repeated. */
+const RETRY_MS = 1100;
 const ANNOUNCED_MS = 3000;
 /** Longer than the queries of a silent owner take, and the time within which they must lead to a loan. */
 const EVIDENCE_MS = 1000;
@@ -124,7 +126,7 @@ class LoanChecker {
     const [world, address] = [this.#world, this.#address];
     for (const host of world.hosts) {
       const obstacle =
-        borrowers.includes(host) && host.daemon?.isCurrent() === true
+        borrowers.includes(host) && host.daemon?.isCurrent() === true && !this.#awaitsRetry()
           ? this.#obstacleFor(host)
           : undefined;
       if (this.#lasts(host.name, obstacle !== undefined, HEALING_MS))
@@ -216,8 +218,13 @@ class LoanChecker {
     return hosts.filter(({ name }) => loans.isBorrowedBy(name, this.#address));
   }
 
-  /** Returns true if the daemons of all running hosts work and reach each other. */
+  #awaitsRetry(): boolean {
+    return this.#world.now() < this.#world.loans.failedAt + RETRY_MS;
+  }
+
+  /** Returns true if the daemons and agents of all running hosts work, and the hosts reach each other. */
   #isHealed(): boolean {
+    if (this.#awaitsRetry()) return false;
     const { hosts, network } = this.#world;
     const running = hosts.filter((host) => host.isPowered() && !host.isBooting());
     return running.every(

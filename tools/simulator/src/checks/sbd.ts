@@ -59,7 +59,9 @@ export function watchBlindSbd(world: World, cluster: ClusterDesign): void {
     const { daemon } = world.host(node);
     if (daemon === undefined || target === node || informed.has(daemon)) return;
     informed.add(daemon);
-    if (device === 'sbd')
+    const { disabledDevices = [] } = daemon.node.fencer.config;
+    const isBmcStopped = disabledDevices.some(({ id }) => id === `bmc-${target}`);
+    if (device === 'sbd' && !isBmcStopped)
       world.report('blind-sbd', `${node} has never seen ${target}, but tries SBD before the BMC`);
   });
 }

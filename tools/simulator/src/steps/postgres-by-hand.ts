@@ -82,6 +82,11 @@ function restoreData({ node, database, step }: Target): void {
 }
 
 function installOtherDatabase({ node, database, step }: Target): void {
+  const hasOtherCopy = database.nodes.some(
+    (each) => each !== node && each.data?.wal.some(({ kind }) => kind === 'commit') === true,
+  );
+  // With only blank databases, the cluster rightly promotes none.
+  if (step.value === 'blank' && !hasOtherCopy) return;
   const nextSerial = database.nextSerial.bind(database);
   node.host.log('the data directory is replaced with another database');
   const version = database.design.version + Number(step.value === 'upgraded');

@@ -100,15 +100,21 @@ function compareDetached(standing: PostgresStanding, node: string): Comparison {
 /** The obstacles that apply even while a primary is running. */
 export function findOwnPostgresObstacle(standing: PostgresStanding): PostgresObstacle | undefined {
   const { view, system, isLagging, isLossAccepted } = standing;
-  if (!isLossAccepted && isBlankBesideDatabase(standing)) return { kind: 'blank' };
+  if (!isLossAccepted && isPostgresBlankBesideDatabase(view, view.self, system))
+    return { kind: 'blank' };
   if (!isPromotablePostgresNode(view.self, view.states)) return { kind: 'outdated' };
   if (isLossAccepted) return undefined;
   if (view.system !== undefined && view.system !== system) return { kind: 'other-database' };
   return isLagging && standing.resumption !== 'forced' ? { kind: 'lagging' } : undefined;
 }
 
-function isBlankBesideDatabase({ view, system }: PostgresStanding): boolean {
-  if (view.reports.get(view.self)?.origin !== 'blank') return false;
+/** `system` is the identifier of the node's own database. */
+export function isPostgresBlankBesideDatabase(
+  view: PostgresView,
+  node: string,
+  system: string | undefined,
+): boolean {
+  if (view.reports.get(node)?.origin !== 'blank') return false;
   if (view.system !== undefined) return view.system !== system;
   return [...view.reports.values()].some(
     (other) => (other.system ?? system) !== system && other.origin !== 'blank',

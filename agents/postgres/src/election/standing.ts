@@ -10,6 +10,7 @@ import { findPostgresPrimary, hasPromotablePostgresServer, type PostgresView } f
 import type { PostgresFacts } from '../server/facts.ts';
 import { type PostgresMemory, rememberPostgres, readPostgresMemory } from '../memory.ts';
 import {
+  isPostgresBlankBesideDatabase,
   isPostgresKnownBehind,
   type PostgresObstacle,
   type PostgresStanding,
@@ -200,6 +201,15 @@ function compareWithOwnCopy(
   return isRelated && own && other ? comparePostgresCopies(own, other) : undefined;
 }
 
+/** The record may list a node as complete although its database has since been replaced by a blank one. */
+function withoutBlankServers(view: PostgresView): PostgresView['roles'] {
+  return new Map(
+    [...view.roles].filter(
+      ([node]) => !isPostgresBlankBesideDatabase(view, node, view.reports.get(node)?.system),
+    ),
+  );
+}
+
 export function reportPostgresObstacle(
   world: PostgresWorld,
   view: PostgresView,
@@ -207,7 +217,7 @@ export function reportPostgresObstacle(
 ): Outcome {
   const reason = describePostgresObstacle(world, view, obstacle);
   if (obstacle.kind !== 'outdated') world.warn('no-primary', reason);
-  else if (!hasPromotablePostgresServer(view.roles, view.states))
+  else if (!hasPromotablePostgresServer(withoutBlankServers(view), view.states))
     return { code: OCF.degraded, reason };
   return success;
 }

@@ -75,6 +75,6 @@ void t.test("the peer's log fills the gap", (t) => {
 
 void t.test('a node that loses power again before it has joined does not blame its peer', (t) => {
   const brief = [line(120, 'start'), line(121, 'membership', { members: ['haone'] })];
-  t.notMatch(draw([...BEFORE, ...brief, ...AFTER], [FENCED]).hatwo, 'down');
+  t.notMatch(draw([...BEFORE, ...brief, ...AFTER], [FENCED])['hatwo'], 'down');
   t.end();
 });

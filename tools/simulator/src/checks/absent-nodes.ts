@@ -14,18 +14,23 @@ import { watchesAllDisks } from './sbd.ts';
 
 const STARTED_ALONE = 'holdfast-started-alone';
 
-/** The services that an administrator has started, and on which the cluster has not run an operation since. */
-const unnoticed = new WeakSet<object>();
+/** The services that an administrator has started, and whether the cluster has run an operation on them since. */
+const foreign = new WeakMap<object, 'unnoticed' | 'noticed'>();
 
 /** The cluster does not monitor a stopped instance, so it cannot know of this service before its next operation. */
 export function noteStartByHand({ services }: Host, resource: string): void {
   const service = services.get(resource);
-  if (service !== undefined) unnoticed.add(service);
+  if (service !== undefined) foreign.set(service, 'unnoticed');
 }
 
-/** Returns the active services that the cluster must know of. */
-function knownServices({ services }: Host): readonly string[] {
-  return services.active().filter((each) => !unnoticed.has(services.get(each) ?? {}));
+/** Returns the active services that the cluster must know of. A daemon without quorum cannot report what it finds. */
+function knownServices(host: Host): readonly string[] {
+  const { services, daemon } = host;
+  const isCutOff = daemon !== undefined && quorateMembers(host) === undefined;
+  return services.active().filter((each) => {
+    const state = foreign.get(services.get(each) ?? {});
+    return state === undefined || (state === 'noticed' && !isCutOff);
+  });
 }
 
 function isUnguarded(host: Host): boolean {
@@ -65,7 +70,9 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
   };
   world.on('operation-started', ({ node, op }) => {
     const service = world.host(node).services.get(op.resource);
-    if (service !== undefined && op.task !== 'notify') unnoticed.delete(service);
+    if (service === undefined || op.task === 'notify' || !foreign.has(service)) return;
+    if (op.task === 'start' || op.task === 'promote') foreign.delete(service);
+    else foreign.set(service, 'noticed');
   });
   world.on('stepped', ({ node, machine }) => {
     const { daemon } = world.host(node);

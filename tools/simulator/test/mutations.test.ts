@@ -23,6 +23,7 @@ const AREAS = [
   'repairs',
   'resuming',
   'reverted-fixes',
+  'review',
   'scheduler',
   'store',
   'tickets',

@@ -20,8 +20,8 @@ const MOVES_MAX = 2;
 const LOADERS = 20;
 /** Over one minute, the figures of two equal nodes differ by up to 0.3% of a core. */
 const IDLE_MS = 150_000;
-/** The check's code is interpreted at first. */
-const WARM_UP_MS = 60_000;
+/** A daemon's use falls for about four minutes after the setup, which would count against the first measurement. */
+const WARM_UP_MS = 240_000;
 const IDLE_PERCENT_MAX = 1;
 
 /** One worker compresses a large file for every request, so that each client waits for all others. */

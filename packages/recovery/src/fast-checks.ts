@@ -76,7 +76,7 @@ type Watched = {
 
 export type FastChecks = { watched: ReadonlyMap<string, Watched>; lastAttempt: number };
 
-/** An HTTP check costs about 2.5 ms of CPU time, and a hot standby may use 1% of a core. */
+/** An HTTP check costs about 2 ms of CPU time, and a hot standby may use 1% of a core. */
 const INTERVAL_MS = 333;
 /** One error can be a worker that is being replaced, so a second attempt confirms it. */
 const CONFIRM_MS = 50;

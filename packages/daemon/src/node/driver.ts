@@ -19,6 +19,7 @@ import {
 } from '@holdfast/node';
 import type { QuorumAsk } from '@holdfast/quorum';
 import type { HostLinkEvent } from '@holdfast/ring-thread';
+import type { Cluster } from '@holdfast/status';
 import { ShutdownFile } from '../storage/shutdown-file.ts';
 import { hardwareClock } from './hardware-clock.ts';
 import { NeighborProbe } from './neighbor-probe.ts';
@@ -42,6 +43,7 @@ import { type NodeReadinessWatch, openReadinessWatch } from '../readiness/open.t
 import { performConfFileEffect } from './conf-file-effects.ts';
 import { ServiceWatch } from '../services/watch.ts';
 import { WatchdogService } from '../watchdog/service.ts';
+import { interpretedCibReader } from './interpreted-cib.ts';
 import { PowerKeyLock } from './power-key.ts';
 import { UnfencingAgents } from './unfencing-agents.ts';
 
@@ -60,6 +62,7 @@ export class NodeDriver {
   readonly lostNodes = new LostNodes();
   readonly changeTimes = new ChangeTimes(wallClockNow());
   readonly changes = new ChangeWatch();
+  readonly interpretedCib: () => Cluster;
   readonly #jobs: NodeInput[] = [];
   readonly #answers = new Map<string, (answer: OperatorAnswer) => void>();
   readonly qdevice: QdeviceConnection;
@@ -84,6 +87,10 @@ export class NodeDriver {
 
   constructor(parts: NodeDriverParts) {
     this.parts = parts;
+    this.interpretedCib = interpretedCibReader(parts.node, {
+      revision: () => this.changes.revision(),
+      now: () => this.now(),
+    });
     this.#wasPaused = pauseWatch(parts.node, hardwareClock());
     this.lastShutdown = new ShutdownFile(parts.disk);
     this.qdevice = new QdeviceConnection(parts, (input) => {
@@ -101,8 +108,11 @@ export class NodeDriver {
   }
 
   get readiness(): NodeReadinessWatch {
-    const { parts, lostNodes, rehearsal } = this;
-    return (this.#readiness ??= openReadinessWatch({ ...parts, lostNodes }, rehearsal));
+    const { parts, lostNodes, rehearsal, interpretedCib } = this;
+    return (this.#readiness ??= openReadinessWatch(
+      { ...parts, lostNodes, interpretedCib },
+      rehearsal,
+    ));
   }
 
   start(): void {

@@ -1,9 +1,9 @@
 /** Connects the readiness tracker to a running node. */
-import { nodeName, wallClockNow } from '@holdfast/base';
+import { nodeName } from '@holdfast/base';
 import { patchAdvice, patchFinding } from '@holdfast/findings/producers';
 import type { ReadinessCause } from '@holdfast/ipc';
-import { type NodeMachine, readNodeActivity, readNodeMachine } from '@holdfast/node';
-import { readClusterStatus } from '@holdfast/status';
+import { readNodeActivity } from '@holdfast/node';
+import type { Cluster } from '@holdfast/status';
 import { readChangeFindings } from '../members/change-reports.ts';
 import type { AlertCaller } from '../node/alert-caller.ts';
 import type { DaemonLog } from '../process/log.ts';
@@ -22,6 +22,7 @@ type WatchParts = ReadinessSources & {
   readonly log: DaemonLog;
   readonly alerts: AlertCaller;
   readonly disk: StateDisk;
+  readonly interpretedCib: () => Cluster;
 };
 
 export type NodeReadinessWatch = Pick<ReadinessTracker, 'update' | 'current' | 'close'>;
@@ -44,7 +45,7 @@ export function openReadinessWatch(
     calculate: forecastCalculator(scheduler),
     isSettled: () => readNodeActivity(node) === 'idle',
     overrides: () => [...overrides.records, ...transientOverrides(node)],
-    explain: (causes) => duringPatch(node, causes),
+    explain: (causes) => duringPatch(parts, causes),
     rehearsal: () => rehearsal.current(),
     log: log.write,
     alert: (isReady, description) => {
@@ -67,9 +68,12 @@ export function openReadinessWatch(
   };
 }
 
-function duringPatch(node: NodeMachine, causes: readonly ReadinessCause[]): ReadinessCause[] {
+function duringPatch(
+  { node, interpretedCib }: WatchParts,
+  causes: readonly ReadinessCause[],
+): ReadinessCause[] {
   const patch = causes.length === 0 ? undefined : patchFinding(readChangeFindings(node));
   if (patch === undefined) return [...causes];
-  const found = readClusterStatus(readNodeMachine(node).cib, wallClockNow());
+  const found = interpretedCib();
   return causes.map((each) => ({ ...each, ...patchAdvice(found, patch, each) }));
 }

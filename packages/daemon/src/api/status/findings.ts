@@ -3,8 +3,7 @@ import { ok, type Result, wallClockNow } from '@holdfast/base';
 import { isWarningFinding } from '@holdfast/findings';
 import { collectFindings, type HostFacts, hostFindings } from '@holdfast/findings/producers';
 import type { ClusterStatus, FailoverReadiness, Finding, Methods } from '@holdfast/ipc';
-import { readNodeMachine } from '@holdfast/node';
-import { type Cluster, readClusterStatus, withFrozenResources } from '@holdfast/status';
+import type { Cluster } from '@holdfast/status';
 import type { NodeDriver } from '../../node/driver.ts';
 import { outageRecorder } from '../../outages/recorder.ts';
 import { hostFactsReader } from '../../readiness/host-facts.ts';
@@ -14,15 +13,7 @@ import { apiFencingStatus } from '../fencing.ts';
 import { readDaemonStatus } from './cluster-status.ts';
 import { maySeeDetails, withoutDetails } from './readiness.ts';
 
-type Sources = {
-  readonly host: () => Promise<HostFacts>;
-  read?: { readonly revision: string; readonly at: number; readonly found: WeakRef<Cluster> };
-};
-
-/** Rules and failure timeouts depend on the time, so even an unchanged CIB is interpreted again after this interval. */
-const CIB_AGE_MS_MAX = 10_000;
-
-const sourcesOf = new WeakMap<NodeDriver, Sources>();
+const hostReaders = new WeakMap<NodeDriver, () => Promise<HostFacts>>();
 
 /**
  * Returns the findings and the state on which they are based, which the caller must not modify. Waits up to `waitMs`
@@ -38,14 +29,12 @@ export async function currentFindings(
   readonly cluster: ClusterStatus;
 }> {
   const { root, confFile, node } = world.parts;
-  const sources = sourcesOf.get(world) ?? {
-    host: hostFactsReader(root, confFile.configured.self.name),
-  };
-  sourcesOf.set(world, sources);
-  const host = await sources.host();
+  const host = await hostReaders.getOrInsertComputed(world, () =>
+    hostFactsReader(root, confFile.configured.self.name),
+  )();
   const failover = await world.readiness.current(waitMs);
   const { cluster, reported } = await readDaemonStatus({ world, version: '' });
-  const found = interpretedCib(world, sources);
+  const found = world.interpretedCib();
   const collected = collectFindings({
     ...{ cluster, found, failover, fencing: apiFencingStatus(node) },
     reported: [...reported, ...hostFindings(host)],
@@ -57,18 +46,6 @@ export async function currentFindings(
   });
   const findings = outageRecorder(world).withProbes(found, collected);
   return { findings, found, failover, cluster };
-}
-
-function interpretedCib(world: NodeDriver, sources: Sources): Cluster {
-  const { read } = sources;
-  const [revision, at] = [world.changes.revision(), world.now()];
-  const known =
-    read?.revision === revision && at - read.at < CIB_AGE_MS_MAX ? read.found.deref() : undefined;
-  if (known !== undefined) return known;
-  const { cib } = readNodeMachine(world.parts.node);
-  const found = withFrozenResources(readClusterStatus(cib, wallClockNow()));
-  sources.read = { revision, at, found: new WeakRef(found) };
-  return found;
 }
 
 export async function apiFindings(

@@ -70,10 +70,10 @@ export function isBeforeJoin(
   const start = own.findLast((each) => each.event === 'start' && each.atMs <= atMs);
   if (start === undefined) return false;
   const later = own.slice(own.indexOf(start) + 1);
-  const index = later.findIndex(
-    (each) => each.event === 'start' || membersOf(each)?.includes(name),
-  );
+  const restart = later.findIndex(({ event }) => event === 'start');
+  const run = restart === -1 ? later : later.slice(0, restart);
+  const join = run.find((each) => membersOf(each)?.includes(name));
   // A daemon may end before it has found the others, as when its host loses power again.
-  const end = later[later[index]?.event === 'start' ? index - 1 : index];
+  const end = join ?? (restart === -1 ? undefined : run.at(-1));
   return end !== undefined && end.atMs >= atMs && end.atMs - start.atMs <= JOIN_MS;
 }

@@ -53,7 +53,8 @@ export function alarmingFindings(findings: readonly Finding[]): readonly Finding
 
 /** Returns true if one command removes both findings, such as a node in standby and the failover that it prevents. */
 export function isSameProblem(one: Finding, other: Finding): boolean {
-  const keyOf = ({ fix, text }: Finding): string => (fix?.startsWith('crm ') === true ? fix : text);
+  const keyOf = ({ fix, text, change }: Finding): string =>
+    fix !== null && (change !== undefined || fix.startsWith('crm ')) ? fix : text;
   return keyOf(one) === keyOf(other);
 }
 

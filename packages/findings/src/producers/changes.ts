@@ -10,22 +10,17 @@ import { newFinding } from '../finding.ts';
 /** `crm node standby` writes `on`, so this value shows that no administrator has asked for the standby since. */
 export const PATCH_STANDBY = 'yes';
 
-const PATCH_FIXES = {
-  running: 'crm cluster patch --status (only to follow it)',
-  unfinished:
-    'crm cluster patch (once you have corrected the cause), or crm cluster changes --discard cluster',
-};
-
 /** `fix` names the commands that end the change. */
 export function changeFinding(change: ReportEntry<'changes'>, fix: string): Finding {
   const { kind, subject, running, place = '', consequence = '' } = change;
   const details = { subject, sinceMs: change.startedAtMs, change: kind };
-  const fixes = kind === PATCH_KIND ? PATCH_FIXES : { running: null, unfinished: fix };
-  if (running !== undefined)
-    return newFinding('change-running', running, { ...details, fix: fixes.running });
+  if (running !== undefined) {
+    const follow = kind === PATCH_KIND ? 'crm cluster patch --status' : null;
+    return newFinding('change-running', running, { ...details, fix: follow });
+  }
   const name = kind.startsWith('cluster ') ? kind : `${kind} for ${subject}`;
   const text = `crm ${name} is unfinished${place && `; it ended at ${place}`}${consequence && `; ${consequence}`}`;
-  return newFinding('change-unfinished', text, { ...details, fix: fixes.unfinished });
+  return newFinding('change-unfinished', text, { ...details, fix });
 }
 
 /** Returns the finding about the running or unfinished patch itself. */
@@ -58,8 +53,9 @@ export function withPatchAdvice(found: Cluster, findings: readonly Finding[]): r
   const patch = patchFinding(findings);
   if (patch === undefined) return findings;
   return findings.map((each) => {
-    const advice = patchAdvice(found, patch, each);
-    return advice === undefined ? each : { ...each, ...advice, change: PATCH_KIND };
+    // The forecast's causes already have the advice.
+    const advised = { ...each, ...patchAdvice(found, patch, each) };
+    return advised.fix === patch.fix ? { ...advised, change: PATCH_KIND } : each;
   });
 }
 

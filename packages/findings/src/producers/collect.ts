@@ -21,7 +21,7 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
   const failing = input.checks?.records.flatMap((each) =>
     each.failure === null ? [] : each.resource,
   );
-  const accepted = withAcceptance(found, [
+  const observed = withAcceptance(found, [
     ...nodeFindings(
       found,
       { hasDc: cluster.dc !== null, isQuorate: cluster.quorum.quorate },
@@ -44,10 +44,9 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
     ...(cluster.cabling === undefined ? [] : cablingFindings(cluster.cabling)),
     ...reported,
   ]);
-  const observed = withPatchAdvice(found, accepted);
   const all =
     failover === undefined ? observed : withOneRehearsal(withForecast(observed, failover));
-  return findingsFrom('advice', withoutLentOutages(all));
+  return findingsFrom('advice', withoutLentOutages(withPatchAdvice(found, all)));
 }
 
 /** A borrowed address is served, although the CIB, and therefore the forecast, has it on a lost node or nowhere. */

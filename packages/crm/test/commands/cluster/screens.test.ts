@@ -2,7 +2,11 @@
 import { wallClockNow } from '@holdfast/base';
 import { matchScreen } from '@holdfast/base/test/screens.js';
 import { changeChild, statusToXml } from '@holdfast/cib';
-import { readClusterFromXml, recentOutagesText } from '@holdfast/crm-status';
+import {
+  readClusterFromXml,
+  recentOutagesText,
+  unfinishedChangeAdvice,
+} from '@holdfast/crm-status';
 import {
   changeFinding,
   collectFindings,
@@ -115,14 +119,20 @@ void t.test('a planned standby is one problem', async (t) => {
 });
 
 void t.test('the standby of a patch is not to be ended by hand', async (t) => {
-  const patch = { kind: 'cluster patch', subject: 'cluster', command: '', startedAtMs: 0 };
+  const patch = {
+    kind: 'cluster patch',
+    subject: 'cluster',
+    command: 'crm cluster patch',
+    startedAtMs: 0,
+  };
+  const advice = unfinishedChangeAdvice(patch);
   const statusWith = async (standby: string, change: object): Promise<string> => {
-    const crm = await screensOf(t, standby, [], [changeFinding({ ...patch, ...change }, '')]);
+    const crm = await screensOf(t, standby, [], [changeFinding({ ...patch, ...change }, advice)]);
     return (await crm('status services')).replace(/\s+/g, ' ');
   };
   t.match(
     await statusWith('standby=yes', { consequence: 'the command failed' }),
-    /standby, because crm cluster patch is unfinished; the command failed\. To do: crm cluster patch \(once/,
+    /standby, because crm cluster patch is unfinished; the command failed\. To do: to finish it, run crm cluster patch; /,
   );
   t.match(
     await statusWith('standby=yes', { running: 'crm cluster patch is running' }),
@@ -130,7 +140,7 @@ void t.test('the standby of a patch is not to be ended by hand', async (t) => {
   );
   t.match(await statusWith('standby=on', {}), 'To do: crm node online hatwo');
 
-  const stopped = changeFinding({ ...patch, consequence: 'the command failed' }, '');
+  const stopped = changeFinding({ ...patch, consequence: 'the command failed' }, advice);
   const crm = await screensOf(t, 'standby=yes', [], [stopped]);
   t.equal((await crm('cluster health --local')).match(/the command failed/g)?.length, 1);
 });

@@ -51,13 +51,13 @@ export async function checkClusterHealth(
     ).filter(({ code }) => code !== 'no-watchdog' || found?.options.isHotStandbyOnly !== true),
   ];
   const accepted = found === undefined ? all : withAcceptance(found, all);
-  const findings = healthFindings(accepted);
-  if (isJson || shell.options.isJson)
-    shell.io.out(`${JSON.stringify({ findings, nodes, failover }, undefined, 2)}\n`);
+  const printsJson = isJson || shell.options.isJson;
+  const findings = healthFindings(printsJson || listsAll ? accepted : withEachChangeOnce(accepted));
+  if (printsJson) shell.io.out(`${JSON.stringify({ findings, nodes, failover }, undefined, 2)}\n`);
   else
     shell.io.out(
       healthText(
-        listsAll ? findings : healthFindings(withEachChangeOnce(accepted)),
+        findings,
         nodes.map(({ node }) => node),
         listsAll,
       ),

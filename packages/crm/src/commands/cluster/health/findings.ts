@@ -2,11 +2,11 @@
 import { unprovenStepText } from '@holdfast/crm-status';
 import {
   alarmingFindings,
+  distinctProblems,
   effectiveImpact,
   findingRule,
   findingsFrom,
   findingText,
-  isSameProblem,
   newFinding,
 } from '@holdfast/findings';
 import { hostFindings } from '@holdfast/findings/producers';
@@ -51,10 +51,8 @@ export function compareNodes(
 /** Each effect of a change, such as the standby of a stopped patch, quotes the change. Keeps the most severe one. */
 export function withEachChangeOnce(findings: readonly Finding[]): readonly Finding[] {
   const sorted = findingsFrom('advice', findings);
-  return sorted.filter(
-    (each) =>
-      each.change === undefined || sorted.find((other) => isSameProblem(other, each)) === each,
-  );
+  const kept = distinctProblems(sorted.filter(({ change }) => change !== undefined));
+  return sorted.filter((each) => each.change === undefined || kept.includes(each));
 }
 
 export function healthFindings(findings: readonly Finding[]): readonly HealthFinding[] {

@@ -7,7 +7,7 @@ import {
   isDrbdConnected,
 } from '@holdfast/drbd';
 import { readConstraints } from './constraint.ts';
-import { readPeerDiskReport } from './disk-report.ts';
+import { isPeerDiskSuperseded, readPeerDiskCondition } from './disk-report.ts';
 import { readFailedDisk } from './failed-disk.ts';
 import type { VolumeContext } from './parameters.ts';
 
@@ -38,12 +38,13 @@ async function readResumption(
 ): Promise<DrbdTrust | undefined> {
   const resumption = isDrbdConnected(status) ? undefined : await readNodeResumption(context);
   if (resumption === 'forced') return resumption;
-  const report = resource.hosts.length === 2 ? await readPeerDiskReport(context) : undefined;
-  // Such a disk has failed first and is not attached again, so DRBD would never compare the copies.
-  if (report === 'superseded') return 'current';
-  if (await mayHaveMissedWrites(context)) return undefined;
+  const isPair = resource.hosts.length === 2;
+  // A superseded disk has failed first and is not attached again, so DRBD would never compare the copies.
+  if (await mayHaveMissedWrites(context))
+    return isPair && (await isPeerDiskSuperseded(context)) ? 'current' : undefined;
   if (resumption === 'current') return resumption;
-  return report === 'failed' || report === 'stalled' ? 'current' : undefined;
+  const condition = isPair ? await readPeerDiskCondition(context) : undefined;
+  return condition === 'failed' || condition === 'stalled' ? 'current' : undefined;
 }
 
 /** After this node's disk had failed, the peer's disk may have taken writes and failed before any monitor ran. */

@@ -18,7 +18,7 @@ import {
   type DiskReport,
   failedDiskReport,
   publishDiskReport,
-  readPeerDiskReport,
+  readPeerDiskCondition,
 } from './disk-report.ts';
 import { testDisks } from './disk-test.ts';
 import { readCopyStatus, runDrbdadm, runDrbdsetup } from './drbdadm.ts';
@@ -135,12 +135,13 @@ async function chooseReport(
   wait: DrbdWait | undefined,
 ): Promise<DiskReport | undefined> {
   if (status.volumes.some(isDrbdDiskLost)) return failedDiskReport(await readFailedDisk(context));
-  if (isStalled(context, wait)) return status.role === 'Primary' ? 'waiting' : 'stalled';
+  if (isStalled(context, wait))
+    return { condition: status.role === 'Primary' ? 'waiting' : 'stalled' };
   const hasDisk = status.volumes.some(({ isClient }) => !isClient);
   if (status.role === 'Primary' || !hasDisk) return undefined;
-  return (await readPeerDiskReport(context)) === 'waiting'
-    ? testDisks(context, resource)
-    : undefined;
+  if ((await readPeerDiskCondition(context)) !== 'waiting') return undefined;
+  const condition = await testDisks(context, resource);
+  return condition && { condition };
 }
 
 /** Returns the reason why the stall continues, if it does. */
@@ -150,7 +151,7 @@ async function recover(
   first: DrbdWait,
 ): Promise<string | undefined> {
   const own = first.local > 0 && first.remote > 0 ? await testDisks(context, resource) : undefined;
-  const report = await readPeerDiskReport(context);
+  const report = await readPeerDiskCondition(context);
   const peer = report === 'working' || report === 'stalled' ? report : undefined;
   await context.sleep(CONFIRM_MS);
   const status = await readCopyStatus(context, resource);

@@ -7,7 +7,7 @@ import {
   hasDrbdGoodPeer,
   isDrbdConnected,
 } from '@holdfast/drbd';
-import { readPeerDiskReport } from './disk-report.ts';
+import { readPeerDiskCondition } from './disk-report.ts';
 import { runDrbdsetup } from './drbdadm.ts';
 import { writeFailedDisk } from './failed-disk.ts';
 import type { VolumeContext } from './parameters.ts';
@@ -52,7 +52,7 @@ export async function detachIfUnreliable(
   if (context.isProbe || context.parameters.disk_timeout === 0 || !hasPrimary) return false;
   const hangs = await readRecentHangs(context);
   if (hangs.length < HANGS_MAX || !hasDrbdGoodPeer(status)) return false;
-  if ((await readPeerDiskReport(context)) !== undefined) return false;
+  if ((await readPeerDiskCondition(context)) !== undefined) return false;
   const reason = `it hung ${hangs.length} times within an hour`;
   context.log('warning', `detaching the disk of ${resource.name}: ${reason}`);
   const volumes = status.volumes.filter(({ volume }) => hangs.some((one) => one.volume === volume));

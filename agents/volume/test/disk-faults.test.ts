@@ -47,13 +47,13 @@ void t.test(
     t.match(await node.perform('monitor'), { code: OCF.notRunning });
     t.match(await node.perform('start'), { code: OCF.ok });
     t.match(await node.monitor(10), LOST);
-    t.same([node.changes, node.report], [[], 'superseded']);
+    t.same([node.changes, node.report, node.isSuperseded], [[], 'failed', true]);
     await node.perform('stop');
     t.match(await node.perform('monitor'), { code: OCF.notRunning });
     await node.perform('start');
     Object.assign(node, { isUp: true, fields: { 'disk-state': 'UpToDate' } });
     await node.monitor();
-    t.same([node.score, node.report], ['10000', undefined]);
+    t.same([node.score, node.report, node.isSuperseded], ['10000', undefined, false]);
     node.reboot();
     await node.perform('start');
     t.ok(node.isUp);

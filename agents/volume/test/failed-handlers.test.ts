@@ -279,15 +279,22 @@ testEachVersion(
 testEachVersion(
   "a disk that works again is promoted only if the peer's disk is known to have failed first",
   async (t, version) => {
-    for (const report of ['failed', 'superseded']) {
+    for (const [condition, superseded, expected] of [
+      ['failed', 'true', true],
+      ['failed', undefined, false],
+      ['stalled', 'true', false],
+      [undefined, 'true', false],
+    ] as const) {
       const node = primary(version);
       node.drbd.cutPower('haone', 'hatwo');
       node.drbd.drbdadm('haone', 'up');
       node.host.fileTexts.set(drbdFailedDiskPath('r0'), '{"reason":"I/O error"}');
-      node.host.nodeAttributes.set('volume-disk-disk', new Map([['hatwo', report]]));
+      const values = { 'volume-disk-disk': condition, 'volume-disk-disk-superseded': superseded };
+      for (const [name, value] of Object.entries(values))
+        if (value !== undefined) node.host.nodeAttributes.set(name, new Map([['hatwo', value]]));
       await node.perform('promote', { CRM_meta_timeout: '10' });
       const isForced = node.host.commands.includes('drbdadm primary --force r0');
-      t.equal(isForced, report === 'superseded', report);
+      t.equal(isForced, expected, JSON.stringify(values));
     }
   },
 );

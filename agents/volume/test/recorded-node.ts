@@ -36,6 +36,12 @@ export class RecordedNode {
     return this.host.nodeAttributes.get('volume-disk-disk')?.get(this.host.node);
   }
 
+  get isSuperseded(): boolean {
+    return (
+      this.host.nodeAttributes.get('volume-disk-disk-superseded')?.has(this.host.node) === true
+    );
+  }
+
   /** The commands that have changed DRBD's state, or have tried to. */
   get changes(): readonly string[] {
     return this.host.commands.filter((line) => CHANGE.test(line));

@@ -42,6 +42,11 @@ export function readFencingConfig(configuration: Configuration): FencingConfig {
   };
 }
 
+export function withAllDevicesEnabled(config: FencingConfig): FencingConfig {
+  const { devices, disabledDevices = [] } = config;
+  return { ...config, devices: [...devices, ...disabledDevices], disabledDevices: [] };
+}
+
 /** Returns a target's topology levels in order. */
 export function fenceLevelsFor({ levels }: FencingConfig, target: NodeName): readonly FenceLevel[] {
   return levels

@@ -3,7 +3,7 @@
  * switch off the wrong node, or confirm a running one as off.
  */
 import { fenceAgentFacts, type NodeName, sameNodeName, shellLine } from '@holdfast/base';
-import { fenceLevelsFor } from './configuration.ts';
+import { fenceLevelsFor, withAllDevicesEnabled } from './configuration.ts';
 import { fenceDeviceParametersFor, haveDifferentRedfishSystems } from './device.ts';
 import type { FenceDevice, FencingConfig } from './fencer-types.ts';
 import {
@@ -30,27 +30,44 @@ export type Misassignment = {
   readonly fix: string;
 };
 
+/**
+ * A disabled device still contradicts the others. Stopping one of two devices, as for the maintenance of a BMC, does
+ * not show that the other is the correct one.
+ */
 export function findMisassignments(
   config: FencingConfig,
   nodes: readonly NodeName[],
 ): readonly Misassignment[] {
-  const paths = nodes.flatMap((target) =>
-    [...new Set(fencePlanFor(config, { target, action: 'off' }).flat())]
-      .filter((device) => !isLeftToHostCheck(config, device, target))
-      .map((device) => ({ device, target })),
-  );
+  const paths = nodes.flatMap((target) => pathsTo(config, target));
+  const isEnabled = ({ device }: Path): boolean => config.devices.includes(device);
   const switches = paths.map(switchesOf);
   const shared = paths.flatMap((path, index) => {
-    const other = paths.find(
+    const others = paths.filter(
       (each, earlier) =>
         earlier < index &&
         each.target !== path.target &&
+        (isEnabled(each) || isEnabled(path)) &&
         switches[earlier]?.some((key) => switches[index]?.includes(key)) === true &&
         !haveDifferentRedfishSystems(asSentFor(each), asSentFor(path)),
     );
-    return other === undefined ? [] : sharedSwitch(other, path);
+    const [other] = others;
+    if (other === undefined) return [];
+    const found = sharedSwitch(other, path);
+    const stopped = [other, path].find((each) => !isEnabled(each))?.device.id;
+    const hint =
+      stopped === undefined ? '' : ` (${stopped} is stopped; delete it if it is obsolete)`;
+    return { ...found, what: `${found.what}${hint}`, paths: [...others, path] };
   });
-  return [...shared, ...paths.flatMap(repeatedEntry)];
+  return [...shared, ...paths.filter(isEnabled).flatMap(repeatedEntry)];
+}
+
+function pathsTo(config: FencingConfig, target: NodeName): readonly Path[] {
+  const devices = [config, withAllDevicesEnabled(config)].flatMap((each) =>
+    fencePlanFor(each, { target, action: 'off' }).flat(),
+  );
+  return [...new Set(devices)]
+    .filter((device) => !isLeftToHostCheck(config, device, target))
+    .map((device) => ({ device, target }));
 }
 
 /** Returns the reason why the path must not confirm fencing, or undefined if there is none. */
@@ -91,24 +108,23 @@ function switchesOf(path: Path): readonly string[] {
   return hasPlugs ? outletsOf(device, target).map((each) => `${deviceAddress(sent)} ${each}`) : [];
 }
 
-function sharedSwitch(other: Path, path: Path): Misassignment {
+function sharedSwitch(other: Path, path: Path): Omit<Misassignment, 'paths'> {
   const { device, target } = path;
-  const about = { paths: [other, path], device };
   if (device !== other.device) {
     const what = ignoresPlug(device)
       ? `this is the BMC of ${other.target} (${other.device.id}): fencing ${target} would power off ${other.target} and report ${target} as off`
       : `${target} uses an outlet that ${other.device.id} assigns to ${other.target}, so fencing one powers off both`;
-    return { ...about, what, ...correction(device, ...selectorOf(device)) };
+    return { device, what, ...correction(device, ...selectorOf(device)) };
   }
   const nodes = `${other.target} and ${target}`;
   if (!hasFixedSwitch(device)) {
     const what = `${nodes} share a plug, so fencing one powers off both`;
-    return { ...about, what, ...correction(device, ...selectorOf(device)) };
+    return { device, what, ...correction(device, ...selectorOf(device)) };
   }
   const what = `the device has one switch, but is used for ${nodes}, so it would power off the wrong node`;
   if (device.parameters['pcmk_host_map'] === undefined)
-    return { ...about, what, ...correction(device, 'pcmk_host_list', 'NODE') };
-  return { ...about, what, ...correction(device, 'pcmk_host_map', 'NODE:PLUG') };
+    return { device, what, ...correction(device, 'pcmk_host_list', 'NODE') };
+  return { device, what, ...correction(device, 'pcmk_host_map', 'NODE:PLUG') };
 }
 
 /** Returns the parameter that selects the switch, and a placeholder for its value. */

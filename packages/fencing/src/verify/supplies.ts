@@ -1,7 +1,7 @@
 /** Finds the nodes whose redundant connections cannot be cut together. */
 import { listOf, type NodeName, sameNodeName } from '@holdfast/base';
 import type { CibFault } from '@holdfast/cib';
-import { fenceLevelsFor } from '../configuration.ts';
+import { fenceLevelsFor, withAllDevicesEnabled } from '../configuration.ts';
 import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
 import { isWiredTo, switchingDevicesOf } from '../hardware.ts';
 import { distinctLevels, REDUNDANCIES, withAllConnections } from '../redundancy.ts';
@@ -18,11 +18,10 @@ export function checkSupplies(
   nodes: readonly NodeName[],
 ): readonly CibFault[] {
   // A cord still supplies power while its device is stopped.
-  const devices = [...fencer.devices, ...(fencer.disabledDevices ?? [])];
-  const config = { ...fencer, devices, disabledDevices: [] };
+  const config = withAllDevicesEnabled(fencer);
   return REDUNDANCIES.flatMap((redundancy): readonly CibFault[] => {
     const affected = nodes.flatMap((node) => {
-      const wired = devices.filter(
+      const wired = config.devices.filter(
         (device) => redundancy.isCutBy(device) && isWiredTo(config, device, node),
       );
       const levels =

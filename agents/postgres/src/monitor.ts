@@ -8,11 +8,8 @@ import { MOVED_SUFFIX } from './data/copy-script.ts';
 import { mayCreatePostgres } from './data/create.ts';
 import { checkPostgresDisks, findPostgresWriteFailure, listDirectory } from './data/disk.ts';
 import { notePostgresFlush, probePostgresWrites } from './data/write-probe.ts';
-import {
-  findPostgresPrimary,
-  hasPromotablePostgresServer,
-  POSTGRES_PRIMARY_SCORE,
-} from './election/election.ts';
+import { findPostgresPrimary, POSTGRES_PRIMARY_SCORE } from './election/election.ts';
+import { hasPromotablePostgresServer } from './election/obstacles.ts';
 import type { PostgresFacts, readPostgresFacts } from './server/facts.ts';
 import { tendPostgresStandby } from './replication/follow.ts';
 import { tendHeldPostgres, tendPostgresRestore } from './idle.ts';
@@ -93,13 +90,14 @@ async function findDiskFailover(world: PostgresWorld): Promise<string | undefine
 }
 
 async function canStandbyReplace(world: PostgresWorld): Promise<boolean> {
-  const { self, roles, states, nodes } = await readPostgresView(world);
+  const view = await readPostgresView(world);
+  const { self, roles, nodes } = view;
   if (roles.get(self)?.kind !== 'primary') return false;
   const scores = await world.attributes.getAll(`master-${world.resource}`);
-  const offers = [...roles].filter(
-    ([node]) => node !== self && nodes.get(node) === 'member' && Number(scores.get(node)) > 0,
+  const offers = [...roles.keys()].filter(
+    (node) => node !== self && nodes.get(node) === 'member' && Number(scores.get(node)) > 0,
   );
-  return hasPromotablePostgresServer(new Map(offers), states);
+  return hasPromotablePostgresServer(view, offers);
 }
 
 async function monitorResponsiveServer(
@@ -273,8 +271,9 @@ async function waitForDatabase(world: PostgresWorld): Promise<Outcome> {
 
 /** Removes a failed primary's score if a standby can take over, because a failover is faster than crash recovery. */
 async function yieldToStandby(world: PostgresWorld): Promise<void> {
-  const { self, roles, states } = await readPostgresView(world);
+  const view = await readPostgresView(world);
+  const { self, roles } = view;
   if (roles.get(self)?.kind !== 'primary') return;
-  const others = new Map([...roles].filter(([node]) => node !== self));
-  if (hasPromotablePostgresServer(others, states)) await world.promotionScore.remove();
+  const others = roles.keys().filter((node) => node !== self);
+  if (hasPromotablePostgresServer(view, others)) await world.promotionScore.remove();
 }

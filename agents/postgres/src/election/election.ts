@@ -68,15 +68,6 @@ export function findPostgresPrimary(
   return found;
 }
 
-export function hasPromotablePostgresServer(
-  roles: ReadonlyMap<string, PostgresRole>,
-  states: PostgresDataStates,
-): boolean {
-  return [...roles].some(
-    ([node, { kind }]) => kind !== 'empty' && isPromotablePostgresNode(node, states),
-  );
-}
-
 /**
  * If a dependent resource is banned from the primary's node, the scheduler reduces that node's score to 1, and then adds
  * the stickiness of the other dependents. The standby must outscore that sum, so all scores have this base.

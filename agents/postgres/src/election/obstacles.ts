@@ -100,20 +100,36 @@ function compareDetached(standing: PostgresStanding, node: string): Comparison {
 /** The obstacles that apply even while a primary is running. */
 export function findOwnPostgresObstacle(standing: PostgresStanding): PostgresObstacle | undefined {
   const { view, system, isLagging, isLossAccepted } = standing;
-  if (!isLossAccepted && isPostgresBlankBesideDatabase(view, view.self, system))
-    return { kind: 'blank' };
+  if (!isLossAccepted && isBlankBesideDatabase(view, view.self, system)) return { kind: 'blank' };
   if (!isPromotablePostgresNode(view.self, view.states)) return { kind: 'outdated' };
   if (isLossAccepted) return undefined;
-  if (view.system !== undefined && view.system !== system) return { kind: 'other-database' };
+  if (isOtherDatabase(view, system)) return { kind: 'other-database' };
   return isLagging && standing.resumption !== 'forced' ? { kind: 'lagging' } : undefined;
 }
 
-/** `system` is the identifier of the node's own database. */
-export function isPostgresBlankBesideDatabase(
+/**
+ * Returns true if one of the nodes could be promoted without an operator. The record may list a node as complete
+ * although its database has since been replaced.
+ */
+export function hasPromotablePostgresServer(
   view: PostgresView,
-  node: string,
-  system: string | undefined,
+  nodes: Iterable<string> = view.roles.keys(),
 ): boolean {
+  return [...nodes].some((node) => {
+    const { kind = 'empty' } = view.roles.get(node) ?? {};
+    if (kind === 'empty' || !isPromotablePostgresNode(node, view.states)) return false;
+    const system = view.reports.get(node)?.system;
+    if (system === undefined || node === view.adopted) return true;
+    return !isBlankBesideDatabase(view, node, system) && !isOtherDatabase(view, system);
+  });
+}
+
+function isOtherDatabase(view: PostgresView, system: string): boolean {
+  return view.system !== undefined && view.system !== system;
+}
+
+/** `system` is the identifier of the node's own database. */
+function isBlankBesideDatabase(view: PostgresView, node: string, system: string): boolean {
   if (view.reports.get(node)?.origin !== 'blank') return false;
   if (view.system !== undefined) return view.system !== system;
   return [...view.reports.values()].some(

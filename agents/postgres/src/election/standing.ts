@@ -6,11 +6,11 @@ import {
   type PostgresRelation,
 } from '@holdfast/base/postgres-lineage';
 import { adoptPostgresCommand, offerPostgresAdoption } from '../data/adoption.ts';
-import { findPostgresPrimary, hasPromotablePostgresServer, type PostgresView } from './election.ts';
+import { findPostgresPrimary, type PostgresView } from './election.ts';
 import type { PostgresFacts } from '../server/facts.ts';
 import { type PostgresMemory, rememberPostgres, readPostgresMemory } from '../memory.ts';
 import {
-  isPostgresBlankBesideDatabase,
+  hasPromotablePostgresServer,
   isPostgresKnownBehind,
   type PostgresObstacle,
   type PostgresStanding,
@@ -201,15 +201,6 @@ function compareWithOwnCopy(
   return isRelated && own && other ? comparePostgresCopies(own, other) : undefined;
 }
 
-/** The record may list a node as complete although its database has since been replaced by a blank one. */
-function withoutBlankServers(view: PostgresView): PostgresView['roles'] {
-  return new Map(
-    [...view.roles].filter(
-      ([node]) => !isPostgresBlankBesideDatabase(view, node, view.reports.get(node)?.system),
-    ),
-  );
-}
-
 export function reportPostgresObstacle(
   world: PostgresWorld,
   view: PostgresView,
@@ -217,7 +208,6 @@ export function reportPostgresObstacle(
 ): Outcome {
   const reason = describePostgresObstacle(world, view, obstacle);
   if (obstacle.kind !== 'outdated') world.warn('no-primary', reason);
-  else if (!hasPromotablePostgresServer(withoutBlankServers(view), view.states))
-    return { code: OCF.degraded, reason };
+  else if (!hasPromotablePostgresServer(view)) return { code: OCF.degraded, reason };
   return success;
 }

@@ -27,7 +27,7 @@ import { isOwnPostgresShutdown } from './shutdown.ts';
 import { launchPostgresStandby } from './standby.ts';
 import { notePostgresPrimary } from './election/standing.ts';
 import { guardPostgresAgainstUnit } from './server/units.ts';
-import { connectPostgresStandby } from './replication/upstream.ts';
+import { canFollowPostgresPrimary, connectPostgresStandby } from './replication/upstream.ts';
 import { isOtherNodePromoted, type PostgresWorld, warnOnError } from './world.ts';
 
 type Running = { readonly server: PostgresProcess; readonly facts: PostgresFacts };
@@ -209,14 +209,18 @@ async function afterPromotion(world: PostgresWorld): Promise<void> {
   const view = await readPostgresView(world);
   const primary = findPostgresPrimary(view.roles, view.self)?.node;
   if (primary === undefined) return;
+  const { hasRestarted } = await readPostgresMemory(world);
   // The promotion marked this node as outdated. If the node kept its old score, the next transition could move the
   // primary role back to it.
   await Promise.all([world.promotionScore.remove(), notePostgresPrimary(world, false)]);
   await rememberPostgres(world, { disconnected: undefined });
   const running = await queryRunning(world);
   if (await isPostgresSuperseded(world, view)) return;
-  if (running?.facts.isStandby === true && (await readPostgresAlone(world)) === undefined)
-    await connectPostgresStandby(world, { ...running, view, primary });
+  if (running?.facts.isStandby !== true || (await readPostgresAlone(world)) !== undefined) return;
+  const following = { ...running, view, primary };
+  // Clients wait for this notification, so the WAL is compared only if this instance has been away.
+  if (hasRestarted !== true || (await canFollowPostgresPrimary(world, following)))
+    await connectPostgresStandby(world, following);
 }
 
 /** Commits stop waiting for a standby before it is stopped, or as soon as its node has been fenced. */

@@ -3,7 +3,7 @@
  * contents.
  */
 import { createEmptyPostgresFile, removePostgresFile, writePostgresFile } from './disk.ts';
-import type { PostgresWorld } from '../world.ts';
+import { type PostgresWorld, warnOnError } from '../world.ts';
 
 export type PostgresMarks = {
   /** The data is being replaced, and no server may start with it. */
@@ -30,6 +30,8 @@ export type PostgresMarks = {
   readonly past: string;
   /** The primary that this standby last followed was asynchronous, contrary to this node's settings. */
   readonly unawaited: string;
+  /** The node from which this server last streamed, unless it has been the primary since. */
+  readonly followed: string;
 };
 
 /** This server has acknowledged commits that some node may lack. */
@@ -62,6 +64,7 @@ export function postgresMarks({
     replaced: `${data}.holdfast-replaced`,
     past: `${data}.holdfast-past`,
     unawaited: `${data}.holdfast-unawaited`,
+    followed: `${data}.holdfast-followed`,
   };
 }
 
@@ -96,6 +99,17 @@ export async function keepPostgresMark(
 ): Promise<void> {
   if ((await world.files.read(path)) === text) return;
   await (text === undefined ? removePostgresFile(path) : writePostgresFile(world, path, text));
+}
+
+/** Like `keepPostgresMark`, but an error is only a warning. */
+export function notePostgresMark(
+  world: PostgresWorld,
+  mark: 'followed' | 'past' | 'unawaited',
+  text: string | undefined,
+): Promise<void> {
+  return warnOnError(world, ['disk-space', 'cannot write next to the data directory'], () =>
+    keepPostgresMark(world, postgresMarks(world)[mark], text),
+  );
 }
 
 export async function hasPostgresFile(world: PostgresWorld, name: string): Promise<boolean> {

@@ -1,12 +1,11 @@
 /** Decides how a stopped server rejoins the primary: as it is, with pg_rewind, or with a new copy. */
 import { readResumePolicy } from '@holdfast/agent';
 import { shellLine } from '@holdfast/base';
-import { type PostgresControl, readPostgresControl } from '../server/control.ts';
+import { readPostgresControl } from '../server/control.ts';
 import type { PostgresView } from '../election/election.ts';
-import { postgresServerAt, type PostgresUpstream } from '../server/facts.ts';
+import type { PostgresUpstream } from '../server/facts.ts';
 import { postgresMarks, readPostgresAlone } from './marks.ts';
 import { havePostgresCommitsWaited } from '../replication/mode.ts';
-import { queryPostgres } from '../server/query.ts';
 import {
   BLANK_SUFFIX,
   type PostgresRejoin,
@@ -26,28 +25,25 @@ import {
   walSegmentName,
   walSegmentsIn,
 } from '@holdfast/base/postgres-wal';
+import {
+  comparePostgresWal,
+  hasHiddenPostgresFork,
+  type PostgresRemains,
+  postgresWaldumpCommand,
+  RECORD_HEADER_BYTES,
+  WALDUMP_OPTIONS,
+} from './wal-comparison.ts';
 import { askAsPostgres, type PostgresWorld, runAsPostgres } from '../world.ts';
-
-export type PostgresRemains = PostgresControl & {
-  readonly segments: readonly string[];
-  readonly history: WalHistory;
-};
 
 export type PostgresReturn = Omit<PostgresRejoin, 'source'>;
 
 type Fork = { readonly fork: WalPosition; readonly method: PostgresRejoin['method'] };
 
-/**
- * Servers that were promoted at the same location wrote different WAL under the same history. With
- * `resume-policy=always`, the history of a server that has committed alone therefore does not show where it diverged.
- */
+/** The servers have diverged, but their histories do not show where. */
 const UNKNOWN_FORK: Fork = { fork: { timeline: 1, location: 0n }, method: 'copy' };
 
 /** An upper bound for the length of a checkpoint record, with a page header inside it. */
 const CHECKPOINT_RECORD_BYTES = 256n;
-/** The header includes the checksum of the whole record. */
-const RECORD_HEADER_BYTES = 24;
-const WALDUMP_TIMEOUT_MS = 5000;
 /** How pg_waldump reports that there is no further record. */
 const END_OF_WAL =
   /invalid record length|could not find a valid record|unexpected pageaddr|invalid magic number|incorrect prev-link/;
@@ -118,15 +114,10 @@ export async function isColdPostgresCopy(
   if (isShutDown !== true || system !== upstream.system) return false;
   const { checkpoint, segmentBytes, pageBytes } = await readPostgresControl(world);
   if (checkpoint.timeline !== upstream.history.at(-1)?.timeline) return false;
-  const path = `pg_wal/${walSegmentName(checkpoint, segmentBytes)}`;
-  const offset = Number(checkpoint.location % BigInt(segmentBytes));
   const length = RECORD_HEADER_BYTES;
-  if ((offset % pageBytes) + length > pageBytes) return false;
-  const sql = `select encode(pg_read_binary_file('${path}', ${offset}, ${length}, true), 'hex')`;
-  const theirs = await queryPostgres(world, postgresServerAt(world, upstream.node), sql);
-  const dump = ['od', '-An', '-v', '-tx1', `-j${offset}`, `-N${length}`];
-  const own = await runAsPostgres(world, [...dump, `${world.settings.data}/${path}`]);
-  return theirs.ok && theirs.value !== '' && theirs.value === own.stdout.replaceAll(/\s/g, '');
+  if (Number(checkpoint.location % BigInt(pageBytes)) + length > pageBytes) return false;
+  const header = { ...checkpoint, length, segmentBytes };
+  return (await comparePostgresWal(world, upstream, header)) === 'equal';
 }
 
 type Comparison = {
@@ -154,16 +145,20 @@ export async function isUnrelatedPostgresData(
 /** Returns the point at which the primary's history diverges from this server's, or undefined if it does not. */
 export async function findPostgresFork(
   world: PostgresWorld,
-  { history }: PostgresRemains,
+  remains: PostgresRemains,
   upstream: PostgresUpstream,
 ): Promise<Fork | undefined> {
   const alone = await readPostgresAlone(world);
+  // Both servers may have been promoted at the same location, so long ago that their WAL cannot be compared.
   if (
     alone?.covered.includes(upstream.node) === false &&
     (await readResumePolicy(world)) === 'always'
   )
     return UNKNOWN_FORK;
-  return findForkInHistory(history, upstream, alone?.timeline);
+  const found = findForkInHistory(remains.history, upstream, alone?.timeline);
+  return (await hasHiddenPostgresFork(world, remains, upstream, found?.fork))
+    ? UNKNOWN_FORK
+    : found;
 }
 
 /** `led` is the timeline on which this server committed alone, or 0 if it failed before that was recorded. */
@@ -186,34 +181,32 @@ function findForkInHistory(
 async function countCommits(
   world: PostgresWorld,
   { segments, segmentBytes }: PostgresRemains,
-  { timeline, from, to }: WalRange,
+  range: WalRange,
 ): Promise<number | undefined> {
-  const { data, binaries } = world.settings;
+  const { timeline, from } = range;
   const own = segments.filter((name) => Number.parseInt(name.slice(0, 8), 16) === timeline);
   const [oldest] = own;
   const first = walSegmentName({ timeline, location: from }, segmentBytes);
   if (oldest === undefined || (own.at(-1) ?? '') < first) return undefined;
   // The server kept running for so long that the first segments have been recycled.
   if (oldest > first) return Number.NaN;
-  const words = [
-    ...[`${binaries}/pg_waldump`, `--path=${data}/pg_wal`, `--timeline=${timeline}`],
-    `--start=${formatWalLocation(from)}`,
-    ...(to === undefined ? [] : [`--end=${formatWalLocation(to)}`]),
-  ];
-  const options = { timeoutMs: WALDUMP_TIMEOUT_MS, env: { LC_ALL: 'C' } };
-  const any = await runAsPostgres(world, [...words, '--limit=1'], options);
+  const words = postgresWaldumpCommand(world, range);
+  const any = await runAsPostgres(world, [...words, '--limit=1'], WALDUMP_OPTIONS);
   if (any.stdout.trim() === '')
     return any.code === 0 || END_OF_WAL.test(any.stderr) ? undefined : Number.NaN;
   const count = `${shellLine(...words, '--rmgr=Transaction')} 2>/dev/null | grep -cE ' desc: (COMMIT|PREPARE)'`;
-  const counted = await runAsPostgres(world, ['sh', '-c', count], options);
+  const counted = await runAsPostgres(world, ['sh', '-c', count], WALDUMP_OPTIONS);
   return Number.parseInt(counted.stdout, 10);
 }
 
+type Divergence = Fork & { readonly commits: number; readonly remains: PostgresRemains };
+
 async function planSave(
   world: PostgresWorld,
-  { node, hasWeakCommits, historyText }: PostgresUpstream,
-  diverged: Fork & { readonly commits: number; readonly remains: PostgresRemains },
+  upstream: PostgresUpstream,
+  diverged: Divergence,
 ): Promise<PostgresSave | undefined> {
+  const { node, historyText } = upstream;
   const { fork, commits, remains } = diverged;
   if (commits === 0) return undefined;
   const count = Number.isNaN(commits) ? 'any' : commits;
@@ -223,16 +216,7 @@ async function planSave(
     return undefined;
   }
   const directory = `${postgresMarks(world).saved}/${formatName(fork)}`;
-  const alone = await readPostgresAlone(world);
-  // Commits on a timeline that the primary has never had cannot have waited for it. The mark does not show such commits
-  // if this server was promoted by hand, or has received them as a standby.
-  const isTimelineShared = remains.history.at(-1)?.timeline === fork.timeline;
-  // Without synchronous replication, a standby may be the only node with commits that the lost primary acknowledged.
-  const haveWaited =
-    isTimelineShared &&
-    (await havePostgresCommitsWaited(world)) &&
-    !hasWeakCommits &&
-    (alone?.covered.includes(node) ?? true);
+  const haveWaited = await haveCommitsWaitedFor(world, upstream, diverged);
   if (!haveWaited || endsAtRecoveryTarget(historyText, fork.timeline)) {
     world.log('warning', `${what}; the old data is saved in ${directory}`);
     return { directory };
@@ -241,6 +225,23 @@ async function planSave(
   const unconfirmed = `${directory}${UNCONFIRMED_SUFFIX}`;
   world.log('notice', `${what}; they were waiting for a standby, and are saved in ${unconfirmed}`);
   return { directory: unconfirmed, unconfirmedFrom: walSegmentName(fork, remains.segmentBytes) };
+}
+
+/** Returns true if the commits after the fork could not have been acknowledged without the primary's node. */
+async function haveCommitsWaitedFor(
+  world: PostgresWorld,
+  { node, hasWeakCommits }: PostgresUpstream,
+  { fork, remains }: Divergence,
+): Promise<boolean> {
+  if (fork === UNKNOWN_FORK.fork || hasWeakCommits) return false;
+  // Commits on a timeline that the primary has never had cannot have waited for it. The mark does not show such commits
+  // if this server was promoted by hand, or has received them as a standby.
+  if (remains.history.at(-1)?.timeline !== fork.timeline) return false;
+  // A primary sends only WAL that it has flushed, so it lacks commits that it sent here only if it was rolled back.
+  if ((await world.files.read(postgresMarks(world).followed)) === node) return false;
+  // Without synchronous replication, a standby may be the only node with commits that the lost primary acknowledged.
+  if (!(await havePostgresCommitsWaited(world))) return false;
+  return (await readPostgresAlone(world))?.covered.includes(node) ?? true;
 }
 
 /** Returns true if a point-in-time restore, rather than a failover, left the timeline. */

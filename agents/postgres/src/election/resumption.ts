@@ -1,9 +1,9 @@
 /** The facts that decide whether a node may be promoted after it has booted without its peer. */
 import { type NodeResumption, readNodeResumption, readResumePolicy } from '@holdfast/agent';
-import { keepPostgresMark, postgresMarks, readPostgresAlone } from '../data/marks.ts';
+import { notePostgresMark, postgresMarks, readPostgresAlone } from '../data/marks.ts';
 import { readPostgresMemory, rememberPostgres } from '../memory.ts';
 import { havePostgresCommitsWaited } from '../replication/mode.ts';
-import { type PostgresWorld, warnOnError } from '../world.ts';
+import type { PostgresWorld } from '../world.ts';
 import { postgresRoleAttribute } from './election.ts';
 
 /**
@@ -18,9 +18,7 @@ export function notePostgresPast(
   world: PostgresWorld,
   past: PostgresPast | undefined,
 ): Promise<void> {
-  return warnOnError(world, ['disk-space', 'cannot write next to the data directory'], () =>
-    keepPostgresMark(world, postgresMarks(world).past, past),
-  );
+  return notePostgresMark(world, 'past', past);
 }
 
 /** Returns the ground on which this node has resumed, unless that ground does not extend to its database. */

@@ -6,6 +6,7 @@ import {
   type PostgresRelation,
 } from '@holdfast/base/postgres-lineage';
 import { adoptPostgresCommand, offerPostgresAdoption } from '../data/adoption.ts';
+import { notePostgresMark } from '../data/marks.ts';
 import { findPostgresPrimary, type PostgresView } from './election.ts';
 import type { PostgresFacts } from '../server/facts.ts';
 import { type PostgresMemory, rememberPostgres, readPostgresMemory } from '../memory.ts';
@@ -55,6 +56,7 @@ export async function notePostgresPrimary(world: PostgresWorld, isSelf: boolean)
   if (isSelf) {
     await notePostgresPast(world, hasLedAlone ? 'led-alone' : undefined);
     await notePostgresUnawaited(world, false);
+    await notePostgresMark(world, 'followed', undefined);
   }
   if (await isPostgresLossAccepted(world))
     await world.attributes.remove(acceptLossAttribute(world));

@@ -7,13 +7,13 @@
  * primary's mark `alone` shows what it did, and each standby keeps a note of that for the time when the primary is gone.
  */
 import {
-  keepPostgresMark,
+  notePostgresMark,
   type PostgresAlone,
   postgresMarks,
   readPostgresAlone,
 } from '../data/marks.ts';
 import { findPostgresPrimary, type PostgresView } from '../election/election.ts';
-import { type PostgresWorld, warnOnError } from '../world.ts';
+import type { PostgresWorld } from '../world.ts';
 
 /** Returns true if the mark counts a standby as complete although commits did not wait for it. */
 function isAsynchronous(alone: PostgresAlone | undefined): boolean {
@@ -43,7 +43,5 @@ export async function observePostgresMode(
 }
 
 export function notePostgresUnawaited(world: PostgresWorld, isUnawaited: boolean): Promise<void> {
-  return warnOnError(world, ['disk-space', 'cannot write next to the data directory'], () =>
-    keepPostgresMark(world, postgresMarks(world).unawaited, isUnawaited ? '' : undefined),
-  );
+  return notePostgresMark(world, 'unawaited', isUnawaited ? '' : undefined);
 }

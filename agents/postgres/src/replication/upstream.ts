@@ -8,10 +8,11 @@ import {
   type PostgresUpstream,
   readPostgresUpstream,
 } from '../server/facts.ts';
-import { markPostgresAlone, readPostgresAlone } from '../data/marks.ts';
+import { markPostgresAlone, notePostgresMark, readPostgresAlone } from '../data/marks.ts';
 import { readPostgresMemory, rememberPostgres } from '../memory.ts';
 import { changePostgresSettings, type PostgresProcess } from '../server/query.ts';
 import { findPostgresFork, isUnrelatedPostgresData, readPostgresRemains } from '../data/rejoin.ts';
+import type { PostgresRemains } from '../data/wal-comparison.ts';
 import { readPostgresEnd } from '../server/server.ts';
 import { isManagedPostgresSlot } from '../slots/facts.ts';
 import { ownPostgresSlot } from '../slots/slots.ts';
@@ -59,7 +60,9 @@ async function keepFollowing(
     // This standby is now following a later timeline, so the primary has every commit that this server acknowledged.
     if (alone !== undefined && alone.timeline < facts.position.timeline)
       await markPostgresAlone(world, undefined);
-    if (isConnected) await checkLogin(world, primary);
+    if (!isConnected) return undefined;
+    await notePostgresMark(world, 'followed', primary);
+    await checkLogin(world, primary);
     return undefined;
   }
   const notReplicating = (reason: string): void => {
@@ -139,18 +142,34 @@ async function restartIfUnableToFollow(
   following: Following,
   upstream: PostgresUpstream,
 ): Promise<Outcome | undefined> {
-  const { view, facts } = following;
-  const { position } = facts;
   const remains = await readPostgresRemains(world);
-  const isRecorded = view.states.has(view.self);
-  const found = await findPostgresFork(world, remains, upstream);
-  const hasDiverged =
-    (await isUnrelatedPostgresData(world, { remains, upstream, isRecorded })) ||
-    (found !== undefined && isNewerWalPosition(position, found.fork));
-  const isTooOld = walSegmentName(position, remains.segmentBytes).slice(8) < upstream.oldestPart;
-  if (!hasDiverged) return isTooOld ? catchUp(world, following) : undefined;
+  const segment = walSegmentName(following.facts.position, remains.segmentBytes);
+  if (!(await hasDiverged(world, following, upstream, remains)))
+    return segment.slice(8) < upstream.oldestPart ? catchUp(world, following) : undefined;
   world.log('warning', `${CANNOT_FOLLOW}: its data has diverged from that of ${upstream.node}`);
   return launchPostgresStandby(world);
+}
+
+async function hasDiverged(
+  world: PostgresWorld,
+  { view, facts }: Following,
+  upstream: PostgresUpstream,
+  remains: PostgresRemains,
+): Promise<boolean> {
+  const isRecorded = view.states.has(view.self);
+  if (await isUnrelatedPostgresData(world, { remains, upstream, isRecorded })) return true;
+  const found = await findPostgresFork(world, remains, upstream);
+  return found !== undefined && isNewerWalPosition(facts.position, found.fork);
+}
+
+/** Returns false if the data has diverged or the primary cannot be queried. The next monitor handles both cases. */
+export async function canFollowPostgresPrimary(
+  world: PostgresWorld,
+  following: Following,
+): Promise<boolean> {
+  const upstream = await readPostgresUpstream(world, following.primary);
+  if (!upstream.ok) return false;
+  return !(await hasDiverged(world, following, upstream.value, await readPostgresRemains(world)));
 }
 
 /** Gets WAL that the primary no longer has from the archive, and takes a new copy if that fails. */

@@ -11,6 +11,8 @@ export type PostgresControl = {
   /** `in production`, `shut down`, `shut down in recovery` and so on. */
   readonly state: string;
   readonly checkpoint: WalPosition;
+  /** A standby has replayed its WAL at least up to this location. It is 0 on a primary. */
+  readonly minRecoveryLocation: bigint;
   readonly segmentBytes: number;
   readonly pageBytes: number;
   /** No table, role or other object has been created since initdb. */
@@ -34,6 +36,7 @@ export async function readPostgresControl(world: PostgresWorld): Promise<Postgre
       timeline: Number(field("Latest checkpoint's TimeLineID")),
       location: parseWalLocation(field('Latest checkpoint location')) ?? 0n,
     },
+    minRecoveryLocation: parseWalLocation(field('Minimum recovery ending location')) ?? 0n,
     segmentBytes: Number(field('Bytes per WAL segment')),
     pageBytes: Number(field('WAL block size')),
     isBlank:

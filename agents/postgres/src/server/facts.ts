@@ -173,6 +173,7 @@ export type PostgresUpstream = {
   readonly historyText: string | undefined;
   /** The name of the primary's oldest WAL segment, without the timeline. */
   readonly oldestPart: string;
+  readonly newestPart: string;
   readonly slots: readonly string[];
   readonly hasWeakCommits: boolean;
 };
@@ -187,11 +188,13 @@ export async function readPostgresUpstream(
   if (upstream.isStandby) return fail(`the server on ${node} is not a primary`);
   const segments = upstream.segments ?? [];
   const timeline = newestWalTimeline(segments) ?? 1;
+  const parts = segments.map((name) => name.slice(TIMELINE_DIGITS)).sort();
   return ok({
     ...{ node, system: upstream.system, hasWeakCommits: upstream.hasWeakCommits },
     history: readWalHistory(timeline, upstream.history ?? undefined),
     historyText: upstream.history ?? undefined,
-    oldestPart: segments.map((name) => name.slice(TIMELINE_DIGITS)).sort()[0] ?? '',
+    oldestPart: parts[0] ?? '',
+    newestPart: parts.at(-1) ?? '',
     slots: upstream.slots ?? [],
   });
 }

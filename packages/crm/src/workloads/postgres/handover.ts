@@ -22,6 +22,7 @@ const AGENT_FILES = [
   'holdfast-replaced',
   'holdfast-past',
   'holdfast-unawaited',
+  'holdfast-followed',
 ];
 /** A base backup uses two WAL senders, and a standby uses one. */
 const WAL_SENDERS_MIN = 3;

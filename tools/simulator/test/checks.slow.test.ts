@@ -257,6 +257,45 @@ void t.test('the halves of a split pair must not both begin a term', (t) => {
   t.end();
 });
 
+void t.test('a node must not admit its peer while its disk claims that it ran last', (t) => {
+  const record = { peer: hatwo, term: 1, data: 'current', peerPolicy: 'safe' } as const;
+  const admitPeer = (isLast: boolean) => (world: World) => {
+    world.host(haone).disk.resume = { ...record, isLast, keepsPeerOff: false, isRecent: false };
+    showState(world, ({ view }) => ({ view: { ...view, id: 'next' } }));
+  };
+  t.equal(checkerAfter(SCENARIO, admitPeer(false)), undefined);
+  t.equal(checkerAfter(SCENARIO, admitPeer(true)), 'stale-claim');
+  t.end();
+});
+
+void t.test('a peer that has power must not be excluded', (t) => {
+  const scenario = { ...SCENARIO, cluster: { ...SCENARIO.cluster, isDrilled: true } };
+  const exclude = (world: World): void => {
+    const effect = { kind: 'exclude-peer', peer: nodeId(2), silence: 1 } as const;
+    world.emit('effect', { node: haone, effect });
+  };
+  t.equal(checkerAfter(scenario, exclude), 'false-evidence');
+  t.end();
+});
+
+void t.test('a pending "on" must be kept while the power is off', (t) => {
+  const dropPowerOn = (isOff: boolean) => (world: World) => {
+    const machine = machineOf(world, haone);
+    const { fencer } = machine;
+    const { powerOns } = fencer;
+    if (isOff) world.hardware.switch(hatwo, false);
+    for (const shown of [[{ target: hatwo, device: 'bmc-hatwo' }], powerOns]) {
+      Object.assign(fencer, { powerOns: shown });
+      world.emit('stepped', { node: haone, machine });
+    }
+  };
+  // The step ends the check that no node goes down.
+  const scenario = { ...SCENARIO, steps: [{ atMs: 1000, kind: 'maintenance', forMs: 1000 }] };
+  t.equal(checkerAfter(scenario, dropPowerOn(false)), undefined);
+  t.equal(checkerAfter(scenario, dropPowerOn(true)), 'power-on-lost');
+  t.end();
+});
+
 void t.test('a revoked ticket must not return', (t) => {
   const withSteps = (...kinds: string[]): Scenario => ({
     ...SCENARIO,

@@ -20,8 +20,11 @@ import { FencingChecker } from '../checks/fencing.ts';
 import { watchLeases } from '../checks/leases.ts';
 import { watchLoans } from '../checks/loans.ts';
 import { checkColocations, watchOperations, watchOrder } from '../checks/operations.ts';
+import { watchPowerEvidence } from '../checks/power-evidence.ts';
+import { watchPowerOns } from '../checks/power-on.ts';
 import { watchQuorum } from '../checks/quorum.ts';
 import { watchConfirmations, watchRecovery } from '../checks/recovery.ts';
+import { watchResumeRecords } from '../checks/resume-records.ts';
 import { watchBlindSbd, watchUnfenceableNodes } from '../checks/sbd.ts';
 import { watchMerges, watchPairTerms, watchTerms } from '../checks/terms.ts';
 import { checkTicketService, watchTickets } from '../checks/tickets.ts';
@@ -296,6 +299,7 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchReleasedResources(world, waivers);
   watchWitnesses(world, cluster);
   watchResuming(world, cluster, waivers);
+  watchResumeRecords(world);
   watchStoppedHosts(world);
   watchRiskReports(world);
   watchUnfenceableNodes(world, cluster);
@@ -307,6 +311,8 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchMerges(world);
   watchDeliveryOrder(world);
   watchDeviceCalls(world, cluster);
+  watchPowerEvidence(world, cluster);
+  watchPowerOns(world, cluster);
   watchLeases(world);
   watchLoans(world, cluster);
   watchClientLinks(world, cluster);

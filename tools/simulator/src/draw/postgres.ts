@@ -34,6 +34,7 @@ export function drawPostgresResources(
     ...(random.chance(1, 3) && { hasArchive: true }),
     ...(random.chance(1, 2) && { hasSubscriber: true }),
     ...(random.chance(1, 10) && { hasWeakCommits: true }),
+    ...(random.chance(2, 3) && { hasSlowFlushes: true }),
   };
   const timing = { monitorS: between(random, 3, 8), hasRecipeTimeouts: true };
   return [

@@ -28,8 +28,11 @@ export type Stream = {
   /** The locations that the standby has last reported. */
   flushed: number;
   replayed: number;
+  /** Whether the primary has sent all of its WAL. The standby need not have flushed it. */
   hasCaughtUp: boolean;
   heardAtMs: number;
+  /** Until this time, the standby flushes nothing, because its disk is busy. */
+  readonly flushesFromMs: number;
 };
 
 export const SERVER_TROUBLES = [

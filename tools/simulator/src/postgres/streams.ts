@@ -1,9 +1,12 @@
 /** Streaming replication between simulated servers, and recovery from the WAL archive. */
+import { between } from '@holdfast/world';
 import { replicationPort } from '../volume/volume.ts';
 import { hasRecord, lastRecord, MEGABYTE } from './data.ts';
 import type { PostgresNode, Server, Stream } from './server.ts';
 
 const BYTES_PER_ROUND = MEGABYTE;
+/** The WAL that the socket buffers hold. */
+const BUFFERED_BYTES_MAX = 4 * MEGABYTE;
 
 export function canReach(from: PostgresNode, to: PostgresNode): boolean {
   const { network } = from.site.world;
@@ -71,9 +74,15 @@ function connect(receiver: Server, now: number): Stream | undefined {
   const stream = {
     ...{ sender, receiver, connection, slot, name: node.host.name, pid: sender.node.newPid() },
     ...{ flushed: last.end, replayed: last.end, hasCaughtUp: false, heardAtMs: now },
+    flushesFromMs: now + drawFlushDelayMs(node),
   };
   sender.senders.add(stream);
   return stream;
+}
+
+function drawFlushDelayMs({ site, random }: PostgresNode): number {
+  const isSlow = site.design.hasSlowFlushes === true && random.chance(1, 2);
+  return isSlow ? between(random, 1000, 20_000) : 0;
 }
 
 function exchange(stream: Stream, now: number): void {
@@ -85,6 +94,10 @@ function exchange(stream: Stream, now: number): void {
   stream.replayed = receiver.replayed.end;
   const slot = sender.data.slots.get(stream.slot);
   if (slot !== undefined) slot.restart = stream.flushed;
+  if (now < stream.flushesFromMs) {
+    stream.hasCaughtUp ||= lastRecord(sender.data).end - stream.flushed <= BUFFERED_BYTES_MAX;
+    return;
+  }
   transfer(sender, receiver, Infinity);
   stream.hasCaughtUp ||= lastRecord(receiver.data) === lastRecord(sender.data);
 }

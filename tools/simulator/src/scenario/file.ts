@@ -73,6 +73,7 @@ const RESOURCE = object(
       {
         hasArchive: FLAG,
         hasSubscriber: FLAG,
+        hasSlowFlushes: FLAG,
         hasWeakCommits: FLAG,
         setups: { type: 'array', items: { enum: POSTGRES_SETUPS } },
       },

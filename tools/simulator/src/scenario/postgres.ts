@@ -44,4 +44,6 @@ export type PostgresDesign = {
   readonly hasSubscriber?: boolean;
   /** Whether a role other than the client's overrides `synchronous_commit`. */
   readonly hasWeakCommits?: boolean;
+  /** Whether a standby that has just connected may need seconds to flush the WAL that it has received. */
+  readonly hasSlowFlushes?: boolean;
 };

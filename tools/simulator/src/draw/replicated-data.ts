@@ -1,6 +1,6 @@
 /** Draws clusters whose data is replicated by a real agent, under the general faults and those of their storage. */
 import type { Prng } from '@holdfast/base';
-import { between, drawFrom, pick } from '@holdfast/world';
+import { between, drawFrom, pick, type Range } from '@holdfast/world';
 import { clusterWiring } from '../cluster/fencing.ts';
 import type { ClusterDesign, Scenario, Step } from '../scenario/scenario.ts';
 import { stepKind } from '../steps/kinds.ts';
@@ -11,6 +11,7 @@ import type { Drawing } from '../steps/step-kind.ts';
 import { VOLUME_FAULTS } from '../steps/volume-faults.ts';
 import { withoutPriority } from './by-hand.ts';
 import { drawCluster } from './cluster.ts';
+import { acrossReturn, onTwoNodes } from './correlated-faults.ts';
 import type { Limits } from './general.ts';
 import { drawPostgresResources } from './postgres.ts';
 import { drawStep, drawSteps, drawTempo } from './steps.ts';
@@ -18,6 +19,8 @@ import { withDiskFaults } from './volume.ts';
 
 type Drawn = Omit<Scenario, 'seed' | 'level'>;
 
+/** The seeds take these in turn, because a short search has few seeds with replicated data. */
+const RESUME_POLICIES = ['safe', 'always', 'never', 'safe'];
 const STORAGE_KINDS = Object.keys({ ...POSTGRES_FAULTS, ...POSTGRES_ACTIONS, ...VOLUME_FAULTS });
 const OUTAGES = [
   'unplug',
@@ -44,18 +47,18 @@ const DATA_KINDS: ReadonlySet<string> = new Set([
 ]);
 
 export function drawPostgres(random: Prng, { nodes, turn }: Limits): Drawn {
-  const cluster = drawHosts(random, nodes ?? pick(random, [2, 2, 2, 3]));
+  const cluster = drawHosts(random, nodes ?? pick(random, [2, 2, 2, 3]), turn);
   return withSteps(random, { ...cluster, resources: drawPostgresResources(random, cluster) }, turn);
 }
 
 export function drawVolume(random: Prng, { turn }: Limits): Drawn {
-  return withSteps(random, withDiskFaults(random, drawHosts(random, 2)), turn);
+  return withSteps(random, withDiskFaults(random, drawHosts(random, 2, turn)), turn);
 }
 
-function drawHosts(random: Prng, nodes: number): ClusterDesign {
+function drawHosts(random: Prng, nodes: number, turn: number): ClusterDesign {
   const cluster = drawCluster(random, { level: 'memberships', nodes });
   const { delay, quorum, properties } = cluster;
-  const policy = pick(random, ['never', 'safe', 'safe', 'always']);
+  const policy = RESUME_POLICIES[turn % RESUME_POLICIES.length] ?? 'safe';
   return {
     ...cluster,
     // An agent's record needs a durable change, which a node that may start alone cannot make.
@@ -70,11 +73,17 @@ function drawHosts(random: Prng, nodes: number): ClusterDesign {
   };
 }
 
+function mayDiverge({ properties }: ClusterDesign): boolean {
+  return properties['resume-policy'] === 'always';
+}
+
 /** A copy needs time to catch up, so the steps are often further apart than in other clusters. */
 function withSteps(random: Prng, cluster: ClusterDesign, turn: number): Drawn {
   const isFocused = random.chance(3, 4);
   const stretch = pick(random, [1, 2, 3]);
-  const lengthMs = drawFrom(random, [60_000, 150_000], [60_000, 150_000], [150_000, 300_000]);
+  // Each node needs about a minute to run alone.
+  const shortMs: Range = [mayDiverge(cluster) ? 120_000 : 60_000, 150_000];
+  const lengthMs = drawFrom(random, shortMs, shortMs, [150_000, 300_000]);
   const isCareful = random.chance(1, 2);
   const isAllowed = (kind: string): boolean =>
     !(isCareful && RECKLESS_KINDS.has(kind)) && stepKind(kind).suits?.(cluster) !== false;
@@ -87,7 +96,7 @@ function withSteps(random: Prng, cluster: ClusterDesign, turn: number): Drawn {
     isAdministration: random.chance(1, 4),
   }).map((step) => ({ ...step, atMs: stretch * step.atMs }));
   const all = [
-    ...(random.chance(2, 3) ? steps : []),
+    ...(random.chance(mayDiverge(cluster) ? 1 : 2, 3) ? steps : []),
     ...drawIncidents(drawing, lengthMs, isAllowed),
   ];
   const ordered = all.filter(({ atMs }) => atMs < lengthMs).sort((a, b) => a.atMs - b.atMs);
@@ -104,35 +113,50 @@ function drawIncidents(
   isAllowed: (kind: string) => boolean,
 ): readonly Step[] {
   const { random, cluster } = drawing;
-  const mayDiverge = cluster.properties['resume-policy'] === 'always';
   const kinds = STORAGE_KINDS.filter(isAllowed).flatMap((kind) =>
     Array.from({ length: Math.ceil(stepKind(kind).weight / 8) }, () => kind),
   );
-  const outages = [...OUTAGES, ...(mayDiverge ? ['unplug', 'unplug', 'unplug'] : [])].filter(
-    isAllowed,
-  );
+  const outages = OUTAGES.filter(isAllowed);
   const steps: Step[] = [];
   for (let atMs = between(random, 0, 25_000); atMs < lengthMs;) {
-    const first = random.chance(1, 4) ? 'cut-replication' : pick(random, kinds);
-    steps.push(drawStep(drawing, first, atMs, '@owner'));
-    while (random.chance(2, 3)) {
-      atMs += between(random, 0, 3000);
-      steps.push(drawStep(drawing, pick(random, kinds), atMs, '@owner'));
+    // Copies diverge only if each can be promoted, which most faults of the storage prevent.
+    const isDiverging = mayDiverge(cluster) && random.chance(steps.length === 0 ? 3 : 1, 4);
+    if (!isDiverging) {
+      const faults = drawStorageSteps(drawing, kinds, atMs);
+      steps.push(...faults);
+      atMs = (faults.at(-1)?.atMs ?? atMs) + drawFrom(random, [0, 3000], [3000, 25_000]);
+      if (random.chance(1, 2)) continue;
     }
-    atMs += drawFrom(random, [0, 3000], [3000, 25_000]);
-    if (random.chance(1, 2)) continue;
-    const forMs = between(random, 10_000, 45_000);
-    const outage = { ...drawStep(drawing, pick(random, outages), atMs, '@owner'), forMs };
+    const forMs = between(random, isDiverging ? 30_000 : 10_000, 45_000);
+    const kind = isDiverging ? 'unplug' : pick(random, outages);
+    const outage = { ...drawStep(drawing, kind, atMs, '@owner'), forMs };
     steps.push(outage);
+    if (!isDiverging && random.chance(1, 3))
+      steps.push(
+        acrossReturn(drawing, outage, drawStep(drawing, pick(random, kinds), 0, '@owner')),
+      );
     if (outage.kind === 'blackout' && isAllowed('unblock') && random.chance(1, 4))
       steps.push({ ...drawStep(drawing, 'unblock', atMs + 8000, '@owner'), node: '@dc' });
     // The absent node returns as its peer fails, so each has run alone.
-    if (outage.kind === 'unplug' && random.chance(1, mayDiverge ? 1 : 3)) {
+    if (outage.kind === 'unplug' && random.chance(1, mayDiverge(cluster) ? 1 : 3)) {
       atMs += forMs - 1000;
       steps.push({ ...drawStep(drawing, 'swap-power', atMs, '@owner'), forMs: forMs + 20_000 });
       atMs += 20_000;
     }
     atMs += forMs + drawFrom(random, [0, 10_000], [10_000, 30_000]);
+  }
+  return steps;
+}
+
+function drawStorageSteps(drawing: Drawing, kinds: readonly string[], fromMs: number): Step[] {
+  const { random } = drawing;
+  const first = random.chance(1, 4) ? 'cut-replication' : pick(random, kinds);
+  const fault = drawStep(drawing, first, fromMs, '@owner');
+  const isRepeated = first !== 'cut-replication' && random.chance(1, 2);
+  const steps = isRepeated ? [...onTwoNodes(drawing, fault)] : [fault];
+  for (let atMs = fromMs; random.chance(2, 3);) {
+    atMs += between(random, 0, 3000);
+    steps.push(drawStep(drawing, pick(random, kinds), atMs, '@owner'));
   }
   return steps;
 }

@@ -7,6 +7,7 @@ import { between, drawFrom, pick, type Range } from '@holdfast/world';
 import { type Moment, nodeNames, type Step } from '../scenario/scenario.ts';
 import { FAULTS, OPERATOR_ACTIONS, STEP_KINDS, stepKind } from '../steps/kinds.ts';
 import type { Drawing, StepKinds } from '../steps/step-kind.ts';
+import { acrossReturn, onTwoNodes } from './correlated-faults.ts';
 
 /** The pauses between steps, and the length of the fault period. */
 export type Tempo = { readonly pauses: readonly Range[]; readonly lengthMs: number };
@@ -65,6 +66,9 @@ const WORK_CONDITIONS = [
   'stop-daemon',
   'no-quorum-policy',
 ];
+
+/** The faults of the state directory, to which both sides write when a node rejoins. */
+const STATE_DISK_FAULTS = ['disk-read-only', 'disk-full', 'disk-slow'];
 
 export type StepChoice = {
   readonly isAllowed: (kind: string) => boolean;
@@ -211,6 +215,17 @@ function drawConditions(
     });
 }
 
+/** Returns the step, possibly repeated on a second node, or with a fault that is in effect when its outage ends. */
+function correlate(drawing: Drawing, step: Step, faults: readonly string[]): readonly Step[] {
+  const { random } = drawing;
+  const isOutage = step.forMs !== undefined && stepKind(step.kind).causes?.includes('boot');
+  if (!isOutage || random.chance(1, 4))
+    return step.kind in FAULTS ? onTwoNodes(drawing, step) : [step];
+  if (faults.length === 0) return [step];
+  const fault = drawStep(drawing, pick(random, faults), step.atMs, '@owner');
+  return [step, acrossReturn(drawing, step, fault)];
+}
+
 export function drawSteps(drawing: Drawing, tempo: Tempo, choice: StepChoice): readonly Step[] {
   const { random, cluster } = drawing;
   const { pauses, lengthMs } = tempo;
@@ -228,10 +243,17 @@ export function drawSteps(drawing: Drawing, tempo: Tempo, choice: StepChoice): r
   );
   const focus = pick(random, nodeNames(cluster));
   const aimedPerTen = pick(random, [0, 3, 6]);
+  const correlatedPerTen = pick(random, [0, 0, 1, 3]);
+  const faults = [
+    ...kinds.keys().filter((name) => name in FAULTS),
+    ...STATE_DISK_FAULTS.filter(choice.isAllowed),
+  ];
   const steps = [...drawConditions(drawing, lengthMs, choice)];
   for (let atMs = between(random, 10, 2000); atMs < lengthMs; atMs += drawFrom(random, ...pauses)) {
     let step = drawStep(drawing, drawWeighted(random, kinds), atMs, focus);
-    steps.push(step);
+    steps.push(
+      ...(random.chance(correlatedPerTen, 10) ? correlate(drawing, step, faults) : [step]),
+    );
     if (step.kind === theme?.cause)
       steps.push(aim(random, drawStep(drawing, theme.kind, atMs, focus), theme.moment));
     // An aimed step is armed together with the step that is expected to cause its moment.
@@ -248,5 +270,5 @@ export function drawSteps(drawing: Drawing, tempo: Tempo, choice: StepChoice): r
       steps.push(step);
     }
   }
-  return steps;
+  return steps.sort((a, b) => a.atMs - b.atMs);
 }

@@ -54,7 +54,7 @@ export const TOPICS: Readonly<Record<string, Topic>> = {
   returns: {
     share: 2,
     suits: (cluster) => cluster.nodes >= 3 && !isFencedByWatchdog(cluster),
-    conditions: ['disk-full', 'disk-slow'],
+    conditions: ['disk-full', 'disk-read-only', 'disk-slow'],
     causes: ['unplug', 'isolate', 'stop-daemon'],
     sequels: ['memberships', 'memberships', 'isolate', 'panic', 'stop-daemon', 'write'],
     moments: ['view-agreed', 'flush', 'fence', 'fence-confirmed'],

@@ -21,7 +21,7 @@ export function withDiskFaults(random: Prng, pair: ClusterDesign): ClusterDesign
   const disks = {
     diskFaultVersion: pick(random, [8, 9] as const),
     hasDiskSteps: true,
-    volume: drawSetup(random),
+    volume: drawSetup(random, cluster),
   };
   const resources = cluster.resources.map((each) => ({
     ...each,
@@ -31,14 +31,16 @@ export function withDiskFaults(random: Prng, pair: ClusterDesign): ClusterDesign
   return { ...cluster, resources };
 }
 
-function drawSetup(random: Prng): VolumeDesign {
+function drawSetup(random: Prng, { properties }: ClusterDesign): VolumeDesign {
   const configuration = pick(random, ['complete', 'no-fencing', ...DRBD_CONFIGURATIONS] as const);
   const setup = {
     configuration,
     ...(random.chance(1, 2) && { hasLongPing: true }),
     ...(random.chance(1, 3) && { isAdopted: true }),
   };
-  if (random.chance(1, 7)) return { ...setup, parameters: {}, isForeign: true };
+  // Only Holdfast's own agent forces a promotion and resolves the resulting split brain.
+  if (random.chance(1, 7) && properties['resume-policy'] !== 'always')
+    return { ...setup, parameters: {}, isForeign: true };
   // Without the guard, a wrong script suspends the writes for good.
   const acceptsLoss = configuration !== 'wrong-script' && random.chance(1, 8);
   const parameters = {

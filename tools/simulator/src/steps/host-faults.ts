@@ -143,6 +143,17 @@ export const HOST_FAULTS: StepKinds = {
       });
     },
   },
+  'disk-read-only': {
+    weight: 3,
+    draw: drawLongDuration,
+    apply: ({ host, afterward }) => {
+      host.log('the disk is read-only');
+      host.disk.isReadOnly = true;
+      afterward(() => {
+        host.disk.heal();
+      });
+    },
+  },
   'disk-slow': {
     weight: 4,
     draw: (drawing) => ({

@@ -2,7 +2,9 @@
 import { OCF, type Prng } from '@holdfast/base';
 import { between, drawFrom, type Host, type World } from '@holdfast/world';
 import { repairCalls, wereCallsDisturbed } from '../agents/call-faults.ts';
+import type { Operator } from '../run/operator.ts';
 import { hasSetup, type PostgresDesign } from '../scenario/postgres.ts';
+import { setResourceValue } from '../steps/cib-edits.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import { watchBoots } from './boot.ts';
 import { copyData, createData, type Data, STRAY_FILE, type WalRecord, withCommit } from './data.ts';
@@ -15,6 +17,7 @@ import { Subscriber } from './subscriber.ts';
 
 /** How long the administrator tolerates an outage, or after the repair any problem, before following the agent's advice. */
 const PATIENCE_MS = 45_000;
+const RESTART_MS = 15_000;
 const LAST_COMMIT_MS_MAX = 3000;
 /** The warnings of a monitor that has not updated the record. */
 const UNTENDED = ['record-failed', 'cluster', 'cannot-query', 'monitor-unknown'];
@@ -43,11 +46,12 @@ export class Database implements Site {
   archiveFault: string | undefined;
   isRepaired = false;
   readonly #agents: ReadonlyMap<string, RealAgent>;
+  readonly #operator: Operator;
   readonly #random: Prng;
   #serial = 0;
   #servedAtMs = 0;
 
-  constructor({ world, waivers }: Stage, resource: string, design: PostgresDesign) {
+  constructor({ world, waivers, operator }: Stage, resource: string, design: PostgresDesign) {
     this.world = world;
     this.resource = resource;
     this.design = design;
@@ -55,6 +59,7 @@ export class Database implements Site {
     this.nodes = world.hosts.map((host) => new NodeOf<Server>(this, host));
     this.ledger = new Ledger(this, waivers);
     this.#agents = new Map(this.nodes.map((node) => [node.host.name, new RealAgent(node)]));
+    this.#operator = operator;
     this.#random = world.random('postgres');
     world.agentModels.set(resource, (run) => {
       const declines = hasSetup(design, 'local-commits') && { synchronous: 'false' };
@@ -148,6 +153,24 @@ export class Database implements Site {
     return undefined;
   }
 
+  /** The agent does not repeat the recovery of a backup until the resource has been stopped and started. */
+  #retryFailedRestore(): void {
+    const hasFailed = ({ server, host }: PostgresNode): boolean => {
+      const { warnings = [] } = this.#agents.get(host.name)?.lastMonitor ?? {};
+      return server === undefined && warnings.some(({ code }) => code === 'restore');
+    };
+    if (!this.isRepaired || !this.nodes.some(hasFailed)) return;
+    const setRole = (description: string, role: string | null): void => {
+      const host = this.#operator.terminal();
+      const edit = setResourceValue(this.resource, 'meta_attributes', 'target-role', role);
+      if (host !== undefined) this.#operator.edit(host, description, edit);
+    };
+    setRole('stop the database', 'Stopped');
+    this.world.queue.after(RESTART_MS, () => {
+      setRole('start the database', null);
+    });
+  }
+
   #hasScore({ daemon, name }: Host): boolean {
     const own = daemon?.node.controller.replica.nodes.get(name)?.transientAttributes;
     return Number(own?.[`master-${this.resource}`]) > 0;
@@ -196,7 +219,7 @@ export class Database implements Site {
     if (isAcceptable) this.#servedAtMs = world.now();
     if (world.now() - this.#servedAtMs > PATIENCE_MS && this.ledger.mayLose()) {
       this.#servedAtMs = world.now();
-      this.nodes.some((node) => this.followAdvice(node));
+      if (!this.nodes.some((node) => this.followAdvice(node))) this.#retryFailedRestore();
     }
     const isIdle = this.#random.chance(1, 40);
     const waitMs = drawFrom(this.#random, [20, 200], isIdle ? [3000, 15_000] : [200, 1200]);

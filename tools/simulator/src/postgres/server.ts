@@ -31,8 +31,10 @@ export type Stream = {
   /** Whether the primary has sent all of its WAL. The standby need not have flushed it. */
   hasCaughtUp: boolean;
   heardAtMs: number;
-  /** Until this time, the standby flushes nothing, because its disk is busy. */
-  readonly flushesFromMs: number;
+  /** Until this time, the standby's disk is busy, and needs `flushMs` for each record. */
+  readonly busyUntilMs: number;
+  readonly flushMs: number;
+  flushedAtMs: number;
 };
 
 export const SERVER_TROUBLES = [

@@ -1,5 +1,5 @@
 /** Streaming replication between simulated servers, and recovery from the WAL archive. */
-import { between } from '@holdfast/world';
+import { between, drawFrom } from '@holdfast/world';
 import { replicationPort } from '../volume/volume.ts';
 import { hasRecord, lastRecord, MEGABYTE } from './data.ts';
 import type { PostgresNode, Server, Stream } from './server.ts';
@@ -74,15 +74,24 @@ function connect(receiver: Server, now: number): Stream | undefined {
   const stream = {
     ...{ sender, receiver, connection, slot, name: node.host.name, pid: sender.node.newPid() },
     ...{ flushed: last.end, replayed: last.end, hasCaughtUp: false, heardAtMs: now },
-    flushesFromMs: now + drawFlushDelayMs(node),
+    ...drawDiskLoad(node, now),
+    flushedAtMs: now,
   };
   sender.senders.add(stream);
   return stream;
 }
 
-function drawFlushDelayMs({ site, random }: PostgresNode): number {
-  const isSlow = site.design.hasSlowFlushes === true && random.chance(1, 2);
-  return isSlow ? between(random, 1000, 20_000) : 0;
+/** A busy disk usually makes progress, so that the standby seems healthy while it stays behind. */
+function drawDiskLoad(
+  { site, random }: PostgresNode,
+  now: number,
+): Pick<Stream, 'busyUntilMs' | 'flushMs'> {
+  if (site.design.hasSlowFlushes !== true || random.chance(1, 4))
+    return { busyUntilMs: now, flushMs: 0 };
+  return {
+    busyUntilMs: now + between(random, 4000, 20_000),
+    flushMs: drawFrom(random, [300, 1200], [300, 1200], [300, 1200], [1200, 20_000]),
+  };
 }
 
 function exchange(stream: Stream, now: number): void {
@@ -94,12 +103,13 @@ function exchange(stream: Stream, now: number): void {
   stream.replayed = receiver.replayed.end;
   const slot = sender.data.slots.get(stream.slot);
   if (slot !== undefined) slot.restart = stream.flushed;
-  if (now < stream.flushesFromMs) {
-    stream.hasCaughtUp ||= lastRecord(sender.data).end - stream.flushed <= BUFFERED_BYTES_MAX;
-    return;
+  const isBusy = now < stream.busyUntilMs;
+  if (!isBusy || now - stream.flushedAtMs >= stream.flushMs) {
+    transfer(sender, receiver, isBusy ? stream.flushed + 1 : Infinity);
+    stream.flushedAtMs = now;
   }
-  transfer(sender, receiver, Infinity);
-  stream.hasCaughtUp ||= lastRecord(receiver.data) === lastRecord(sender.data);
+  const backlog = lastRecord(sender.data).end - lastRecord(receiver.data).end;
+  stream.hasCaughtUp ||= backlog <= (isBusy ? BUFFERED_BYTES_MAX : 0);
 }
 
 /** The archive has everything that the primary has recycled. */

@@ -1,36 +1,19 @@
 /** Tests each checker by causing the harm directly in the world of a settled pair. */
-import { milliseconds, nodeId, nodeName, resourceId } from '@holdfast/base';
-import type { ControllerState } from '@holdfast/controller';
-import type { Daemon, World } from '@holdfast/world';
+import { milliseconds, nodeId, resourceId } from '@holdfast/base';
+import type { World } from '@holdfast/world';
 import t from 'tap';
 import { noteStartByHand } from '#src/checks/absent-nodes.js';
 import { simulate } from '#src/run/simulate.js';
 import type { Scenario } from '#src/scenario/scenario.js';
-import { SMALL_SCENARIO } from './support/small-scenario.js';
-
-const [haone, hatwo] = [nodeName('haone'), nodeName('hatwo')];
-const SETTLED_MS = 50_000;
-
-/** `db` is promoted on haone, and `web` runs on top of it. */
-const SCENARIO: Scenario = {
-  ...SMALL_SCENARIO,
-  lengthMs: 60_000,
-  steps: [],
-  cluster: {
-    ...SMALL_SCENARIO.cluster,
-    resources: [
-      { id: 'db', kind: 'promotable', monitorS: 20, prefers: 'haone' },
-      {
-        id: 'web',
-        kind: 'service',
-        monitorS: 20,
-        after: 'db',
-        isColocated: true,
-        prefers: 'haone',
-      },
-    ],
-  },
-};
+import {
+  checkerAfter,
+  haone,
+  hatwo,
+  machineOf,
+  SCENARIO,
+  SETTLED_MS,
+  showState,
+} from './support/settled-pair.js';
 
 function begin(world: World, node: typeof haone, resource: string, task: string): void {
   const none = milliseconds(0);
@@ -132,31 +115,6 @@ void t.test('each kind of harm is reported by its checker', (t) => {
   }
   t.end();
 });
-
-function machineOf(world: World, node: typeof haone): Daemon['node'] {
-  const machine = world.host(node).daemon?.node;
-  if (machine === undefined) throw new Error(`the daemon of ${node} is not running`);
-  return machine;
-}
-
-/** Shows the checkers a changed copy of haone's state, followed by the true state. */
-function showState(world: World, change: (controller: ControllerState) => object): void {
-  const machine = machineOf(world, haone);
-  const controller = { ...machine.controller, ...change(machine.controller) };
-  world.emit('stepped', {
-    node: haone,
-    machine: Object.create(machine, { controller: { value: controller } }) as typeof machine,
-  });
-  world.emit('stepped', { node: haone, machine });
-}
-
-function checkerAfter(scenario: Scenario, cause: (world: World) => void): string | undefined {
-  return simulate(scenario, (world) => {
-    world.queue.at(SETTLED_MS, () => {
-      cause(world);
-    });
-  }).violation?.checker;
-}
 
 void t.test('a node that has left may run only a service that the cluster cannot know of', (t) => {
   const scenario: Scenario = {

@@ -124,27 +124,40 @@ function drawIncidents(
     if (!isDiverging) {
       const faults = drawStorageSteps(drawing, kinds, atMs);
       steps.push(...faults);
-      atMs = (faults.at(-1)?.atMs ?? atMs) + drawFrom(random, [0, 3000], [3000, 25_000]);
+      atMs = (faults.at(-1) as Step).atMs + drawFrom(random, [0, 3000], [3000, 25_000]);
       if (random.chance(1, 2)) continue;
     }
     const forMs = between(random, isDiverging ? 30_000 : 10_000, 45_000);
     const kind = isDiverging ? 'unplug' : pick(random, outages);
     const outage = { ...drawStep(drawing, kind, atMs, '@owner'), forMs };
-    steps.push(outage);
-    if (!isDiverging && random.chance(1, 3))
-      steps.push(
-        acrossReturn(drawing, outage, drawStep(drawing, pick(random, kinds), 0, '@owner')),
-      );
-    if (outage.kind === 'blackout' && isAllowed('unblock') && random.chance(1, 4))
-      steps.push({ ...drawStep(drawing, 'unblock', atMs + 8000, '@owner'), node: '@dc' });
-    // The absent node returns as its peer fails, so each has run alone.
-    if (outage.kind === 'unplug' && random.chance(1, mayDiverge(cluster) ? 1 : 3)) {
-      atMs += forMs - 1000;
-      steps.push({ ...drawStep(drawing, 'swap-power', atMs, '@owner'), forMs: forMs + 20_000 });
-      atMs += 20_000;
-    }
-    atMs += forMs + drawFrom(random, [0, 10_000], [10_000, 30_000]);
+    const sequels = drawSequels(drawing, outage, isDiverging ? [] : kinds, isAllowed);
+    steps.push(outage, ...sequels);
+    const last = sequels.find((step) => step.kind === 'swap-power') ?? outage;
+    atMs = last.atMs + (last.forMs ?? forMs) + drawFrom(random, [0, 10_000], [10_000, 30_000]);
   }
+  return steps;
+}
+
+/** Draws what happens during an outage and at its end. `kinds` are the steps that may hit the returning node. */
+function drawSequels(
+  drawing: Drawing,
+  outage: Step & { readonly forMs: number },
+  kinds: readonly string[],
+  isAllowed: (kind: string) => boolean,
+): readonly Step[] {
+  const { random, cluster } = drawing;
+  const { kind, atMs, forMs } = outage;
+  const steps: Step[] = [];
+  if (kinds.length > 0 && random.chance(1, 3))
+    steps.push(acrossReturn(drawing, outage, drawStep(drawing, pick(random, kinds), 0, '@owner')));
+  if (kind === 'blackout' && isAllowed('unblock') && random.chance(1, 4))
+    steps.push({ ...drawStep(drawing, 'unblock', atMs + 8000, '@owner'), node: '@dc' });
+  // The absent node returns as its peer fails, so each has run alone.
+  if (kind === 'unplug' && random.chance(1, mayDiverge(cluster) ? 1 : 3))
+    steps.push({
+      ...drawStep(drawing, 'swap-power', atMs + forMs - 1000, '@owner'),
+      forMs: forMs + 20_000,
+    });
   return steps;
 }
 

@@ -22,6 +22,7 @@ const LAST_COMMIT_MS_MAX = 3000;
 /** The warnings of a monitor that has not updated the record. */
 const UNTENDED = ['record-failed', 'cluster', 'cannot-query', 'monitor-unknown'];
 const ADVICE = /(?:accept the loss.*|replaced): (crm_attribute --node (\S+) .*)$/;
+const RESTART_ADVICE = /Stop the resource, .* start the resource again/;
 
 const databases = new WeakMap<World, Database>();
 
@@ -155,9 +156,9 @@ export class Database implements Site {
 
   /** The agent does not repeat the recovery of a backup until the resource has been stopped and started. */
   #retryFailedRestore(): void {
-    const hasFailed = ({ server, host }: PostgresNode): boolean => {
+    const hasFailed = ({ host }: PostgresNode): boolean => {
       const { warnings = [] } = this.#agents.get(host.name)?.lastMonitor ?? {};
-      return server === undefined && warnings.some(({ code }) => code === 'restore');
+      return warnings.some(({ message }) => RESTART_ADVICE.test(message));
     };
     if (!this.isRepaired || !this.nodes.some(hasFailed)) return;
     const setRole = (description: string, role: string | null): void => {

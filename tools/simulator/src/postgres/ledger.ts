@@ -18,6 +18,8 @@ type Commit = { readonly record: WalRecord; readonly node: string; readonly atMs
 const LAG_MARGIN_MS = 25_000;
 
 export class Ledger {
+  /** Whether the parameters leave the mode to the server's `synchronous_commit`. */
+  isModeImplied = true;
   readonly #site: Site;
   readonly #waivers: Waivers;
   #commits: Commit[] = [];
@@ -64,6 +66,7 @@ export class Ledger {
     synchronous,
     synchronous_strict: strict,
   }: Readonly<Record<string, string>>): void {
+    this.isModeImplied = synchronous === undefined && strict !== 'true';
     this.#isStrict &&= strict === 'true';
     if (synchronous === 'false' && strict !== 'true') {
       this.#mode = 'asynchronous';

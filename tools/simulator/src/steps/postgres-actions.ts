@@ -28,11 +28,15 @@ function changeTls({ node, database: { design }, step }: Target): void {
   if (node.random.chance(1, 2)) node.files.delete(`${DATA}.holdfast.pem`);
 }
 
-/** Runs ALTER SYSTEM. The agent's command line overrides `synchronous_commit`, unless the server lacks that option. */
+/**
+ * Runs ALTER SYSTEM. The agent's command line overrides `synchronous_commit`, unless the server lacks that option or
+ * the setting selects the agent's mode.
+ */
 function alterSetting({ node, database, step, afterward }: Target): void {
   const [name = '', value = ''] = (step.value ?? '').split('=');
   if (node.server?.status !== 'ready') return;
-  if (name === 'synchronous_commit' && !(name in node.server.options))
+  const isOverridden = name in node.server.options && !database.ledger.isModeImplied;
+  if (name === 'synchronous_commit' && !isOverridden)
     database.ledger.forgive('an administrator has turned synchronous_commit off');
   const change = (quoted?: string): void => {
     alterSystem(node, name, quoted);

@@ -1,36 +1,19 @@
 /** Tests each checker by causing the harm directly in the world of a settled pair. */
-import { milliseconds, nodeId, nodeName, resourceId } from '@holdfast/base';
-import type { ControllerState } from '@holdfast/controller';
-import type { Daemon, World } from '@holdfast/world';
+import { milliseconds, nodeId, resourceId } from '@holdfast/base';
+import type { World } from '@holdfast/world';
 import t from 'tap';
 import { noteStartByHand } from '#src/checks/absent-nodes.js';
 import { simulate } from '#src/run/simulate.js';
 import type { Scenario } from '#src/scenario/scenario.js';
-import { SMALL_SCENARIO } from './support/small-scenario.js';
-
-const [haone, hatwo] = [nodeName('haone'), nodeName('hatwo')];
-const SETTLED_MS = 50_000;
-
-/** `db` is promoted on haone, and `web` runs on top of it. */
-const SCENARIO: Scenario = {
-  ...SMALL_SCENARIO,
-  lengthMs: 60_000,
-  steps: [],
-  cluster: {
-    ...SMALL_SCENARIO.cluster,
-    resources: [
-      { id: 'db', kind: 'promotable', monitorS: 20, prefers: 'haone' },
-      {
-        id: 'web',
-        kind: 'service',
-        monitorS: 20,
-        after: 'db',
-        isColocated: true,
-        prefers: 'haone',
-      },
-    ],
-  },
-};
+import {
+  checkerAfter,
+  haone,
+  hatwo,
+  machineOf,
+  SCENARIO,
+  SETTLED_MS,
+  showState,
+} from './support/settled-pair.js';
 
 function begin(world: World, node: typeof haone, resource: string, task: string): void {
   const none = milliseconds(0);
@@ -133,31 +116,6 @@ void t.test('each kind of harm is reported by its checker', (t) => {
   t.end();
 });
 
-function machineOf(world: World, node: typeof haone): Daemon['node'] {
-  const machine = world.host(node).daemon?.node;
-  if (machine === undefined) throw new Error(`the daemon of ${node} is not running`);
-  return machine;
-}
-
-/** Shows the checkers a changed copy of haone's state, followed by the true state. */
-function showState(world: World, change: (controller: ControllerState) => object): void {
-  const machine = machineOf(world, haone);
-  const controller = { ...machine.controller, ...change(machine.controller) };
-  world.emit('stepped', {
-    node: haone,
-    machine: Object.create(machine, { controller: { value: controller } }) as typeof machine,
-  });
-  world.emit('stepped', { node: haone, machine });
-}
-
-function checkerAfter(scenario: Scenario, cause: (world: World) => void): string | undefined {
-  return simulate(scenario, (world) => {
-    world.queue.at(SETTLED_MS, () => {
-      cause(world);
-    });
-  }).violation?.checker;
-}
-
 void t.test('a node that has left may run only a service that the cluster cannot know of', (t) => {
   const scenario: Scenario = {
     ...SCENARIO,
@@ -254,6 +212,45 @@ void t.test('the halves of a split pair must not both begin a term', (t) => {
   };
   t.equal(checkerAfter(SCENARIO, split(false)), undefined);
   t.equal(checkerAfter(SCENARIO, split(true)), 'two-terms');
+  t.end();
+});
+
+void t.test('a node must not admit its peer while its disk claims that it ran last', (t) => {
+  const record = { peer: hatwo, term: 1, data: 'current', peerPolicy: 'safe' } as const;
+  const admitPeer = (isLast: boolean) => (world: World) => {
+    world.host(haone).disk.resume = { ...record, isLast, keepsPeerOff: false, isRecent: false };
+    showState(world, ({ view }) => ({ view: { ...view, id: 'next' } }));
+  };
+  t.equal(checkerAfter(SCENARIO, admitPeer(false)), undefined);
+  t.equal(checkerAfter(SCENARIO, admitPeer(true)), 'stale-claim');
+  t.end();
+});
+
+void t.test('a peer that has power must not be excluded', (t) => {
+  const scenario = { ...SCENARIO, cluster: { ...SCENARIO.cluster, isDrilled: true } };
+  const exclude = (world: World): void => {
+    const effect = { kind: 'exclude-peer', peer: nodeId(2), silence: 1 } as const;
+    world.emit('effect', { node: haone, effect });
+  };
+  t.equal(checkerAfter(scenario, exclude), 'false-evidence');
+  t.end();
+});
+
+void t.test('a pending "on" must be kept while the power is off', (t) => {
+  const dropPowerOn = (isOff: boolean) => (world: World) => {
+    const machine = machineOf(world, haone);
+    const { fencer } = machine;
+    const { powerOns } = fencer;
+    if (isOff) world.hardware.switch(hatwo, false);
+    for (const shown of [[{ target: hatwo, device: 'bmc-hatwo' }], powerOns]) {
+      Object.assign(fencer, { powerOns: shown });
+      world.emit('stepped', { node: haone, machine });
+    }
+  };
+  // The step ends the check that no node goes down.
+  const scenario = { ...SCENARIO, steps: [{ atMs: 1000, kind: 'maintenance', forMs: 1000 }] };
+  t.equal(checkerAfter(scenario, dropPowerOn(false)), undefined);
+  t.equal(checkerAfter(scenario, dropPowerOn(true)), 'power-on-lost');
   t.end();
 });
 

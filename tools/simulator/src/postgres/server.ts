@@ -28,8 +28,13 @@ export type Stream = {
   /** The locations that the standby has last reported. */
   flushed: number;
   replayed: number;
+  /** Whether the primary has sent all of its WAL. The standby need not have flushed it. */
   hasCaughtUp: boolean;
   heardAtMs: number;
+  /** Until this time, the standby's disk is busy, and needs `flushMs` for each record. */
+  readonly busyUntilMs: number;
+  readonly flushMs: number;
+  flushedAtMs: number;
 };
 
 export const SERVER_TROUBLES = [

@@ -1,9 +1,12 @@
 /** Streaming replication between simulated servers, and recovery from the WAL archive. */
+import { between, drawFrom } from '@holdfast/world';
 import { replicationPort } from '../volume/volume.ts';
 import { hasRecord, lastRecord, MEGABYTE } from './data.ts';
 import type { PostgresNode, Server, Stream } from './server.ts';
 
 const BYTES_PER_ROUND = MEGABYTE;
+/** The WAL that the socket buffers hold. */
+const BUFFERED_BYTES_MAX = 4 * MEGABYTE;
 
 export function canReach(from: PostgresNode, to: PostgresNode): boolean {
   const { network } = from.site.world;
@@ -71,9 +74,24 @@ function connect(receiver: Server, now: number): Stream | undefined {
   const stream = {
     ...{ sender, receiver, connection, slot, name: node.host.name, pid: sender.node.newPid() },
     ...{ flushed: last.end, replayed: last.end, hasCaughtUp: false, heardAtMs: now },
+    ...drawDiskLoad(node, now),
+    flushedAtMs: now,
   };
   sender.senders.add(stream);
   return stream;
+}
+
+/** A busy disk usually makes progress, so that the standby seems healthy while it stays behind. */
+function drawDiskLoad(
+  { site, random }: PostgresNode,
+  now: number,
+): Pick<Stream, 'busyUntilMs' | 'flushMs'> {
+  if (site.design.hasSlowFlushes !== true || random.chance(1, 4))
+    return { busyUntilMs: now, flushMs: 0 };
+  return {
+    busyUntilMs: now + between(random, 4000, 20_000),
+    flushMs: drawFrom(random, [300, 1200], [300, 1200], [300, 1200], [1200, 20_000]),
+  };
 }
 
 function exchange(stream: Stream, now: number): void {
@@ -85,8 +103,13 @@ function exchange(stream: Stream, now: number): void {
   stream.replayed = receiver.replayed.end;
   const slot = sender.data.slots.get(stream.slot);
   if (slot !== undefined) slot.restart = stream.flushed;
-  transfer(sender, receiver, Infinity);
-  stream.hasCaughtUp ||= lastRecord(receiver.data) === lastRecord(sender.data);
+  const isBusy = now < stream.busyUntilMs;
+  if (!isBusy || now - stream.flushedAtMs >= stream.flushMs) {
+    transfer(sender, receiver, isBusy ? stream.flushed + 1 : Infinity);
+    stream.flushedAtMs = now;
+  }
+  const backlog = lastRecord(sender.data).end - lastRecord(receiver.data).end;
+  stream.hasCaughtUp ||= backlog <= (isBusy ? BUFFERED_BYTES_MAX : 0);
 }
 
 /** The archive has everything that the primary has recycled. */

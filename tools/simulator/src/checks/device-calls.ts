@@ -18,12 +18,7 @@ export function watchDeviceCalls(world: World, cluster: ClusterDesign): void {
     if (mistake !== undefined) world.report('wrong-device-call', `${node} ${mistake}`);
   });
   if (!hasMisassignedBmcs(cluster)) return;
-  let hasStoppedBmc = false;
   world.on('stepped', ({ machine }) => {
-    // A stopped device contradicts no other, because stopping the wrong one of two is a way to correct the mistake.
-    const { disabledDevices = [] } = machine.fencer.config;
-    hasStoppedBmc ||= disabledDevices.some(({ id }) => id.startsWith('bmc'));
-    if (hasStoppedBmc) return;
     for (const { state, action, target, devices } of machine.controller.replica.fences)
       if (state === 'done' && action !== 'on' && devices.at(-1) === `bmc-${target}`)
         world.report('false-confirmation', `${target} counts as fenced by a misassigned BMC`);

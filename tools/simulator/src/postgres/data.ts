@@ -139,11 +139,14 @@ export function formatControlData(data: Data, hasBackupLabel: boolean): string {
     .join('');
 }
 
-/** Returns the bytes at an offset in a segment, in hexadecimal, or an empty string if the segment is gone. */
-export function readRecordHeader(data: Data, segment: string, offset: number): string {
-  const record = data.wal.find(
-    ({ timeline, start }) =>
-      start % SEGMENT_BYTES === offset && segmentName(timeline, start) === segment,
-  );
-  return record === undefined || record.start < data.oldest ? '' : record.serial.toString(16);
+/** Returns a range of a segment in hexadecimal, or an empty string if the segment is gone. */
+export function readWalBytes(data: Data, segment: string, offset: number, length: number): string {
+  if (!segmentNames(data).includes(segment)) return '';
+  // The first segment of a timeline begins with the records of the previous one.
+  const newest = Number.parseInt(segment.slice(0, 8), 16);
+  const records = data.wal.filter(({ timeline, start }) => {
+    const at = (start % SEGMENT_BYTES) - offset;
+    return at >= 0 && at < length && timeline <= newest && segmentName(newest, start) === segment;
+  });
+  return ['00', ...records.map(({ serial }) => serial.toString(16).padStart(8, '0'))].join('');
 }

@@ -11,7 +11,7 @@ import {
   formatLocation,
   historyText,
   lastRecord,
-  readRecordHeader,
+  readWalBytes,
   segmentNames,
   type WalRecord,
 } from './data.ts';
@@ -32,9 +32,16 @@ const READERS: readonly (readonly [RegExp, Program])[] = [
   [/^du /, (data) => `${Math.ceil(lastRecord(data).end / 1024)}\ttotal`],
   [
     /^od /,
-    (data, line) => readRecordHeader(data, field(line, 'pg_wal/'), Number(field(line, '-j'))),
+    (data, line) =>
+      readWalBytes(
+        data,
+        field(line, 'pg_wal/'),
+        Number(field(line, '-j')),
+        Number(field(line, '-N')),
+      ),
   ],
   [/^\S+pg_waldump/, (data, line) => (dumpWal(data, line).length > 0 ? 'rmgr: XLOG' : '')],
+  [/^sh -c \S+pg_waldump.*\| tail /, (data, line) => describeRecord(dumpWal(data, line).at(-1))],
   [/^sh -c \S+pg_waldump/, (data, line) => String(dumpWal(data, line).filter(isCommit).length)],
   [/holdfast-lookup/, (_, line, { site }) => (site.archived.has(lookedUp(line)) ? '' : undefined)],
 ];
@@ -91,6 +98,10 @@ function lookedUp(line: string): number {
 
 function isCommit({ kind }: WalRecord): boolean {
   return kind === 'commit';
+}
+
+function describeRecord(record: WalRecord | undefined): string {
+  return record === undefined ? '' : `rmgr: XLOG lsn: ${formatLocation(record.start)}, desc: -`;
 }
 
 function dumpWal({ wal }: Data, line: string): readonly WalRecord[] {

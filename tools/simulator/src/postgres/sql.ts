@@ -5,7 +5,7 @@ import {
   historyText,
   lastCheckpoint,
   lastRecord,
-  readRecordHeader,
+  readWalBytes,
   segmentName,
   segmentNames,
 } from './data.ts';
@@ -51,8 +51,9 @@ const STATEMENTS: readonly (readonly [RegExp, Answer])[] = [
     ({ node }) => readSettings(node, {})['restore_command'],
   ],
   [
-    /^select encode\(pg_read_binary_file\('pg_wal\/(\w+)', (\d+)/,
-    ({ data }, [, segment = '', offset]) => readRecordHeader(data, segment, Number(offset)),
+    /^select encode\(pg_read_binary_file\('pg_wal\/(\w+)', (\d+), (\d+)/,
+    ({ data }, [, segment = '', offset, length]) =>
+      readWalBytes(data, segment, Number(offset), Number(length)),
   ],
 ];
 

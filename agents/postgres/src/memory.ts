@@ -34,11 +34,8 @@ export type PostgresMemory = {
   readonly stalled?: readonly [string, number] | 'restarted' | undefined;
   /** The last monitor got no response, so a stop does not wait for a clean shutdown. */
   readonly isHung?: boolean | undefined;
-  /**
-   * On an asynchronous primary, maps each standby to a WAL location that it has not yet confirmed and the time at
-   * which the wait began.
-   */
-  readonly unconfirmed?: Readonly<Record<string, readonly [string, number]>> | undefined;
+  /** On an asynchronous primary, the recent WAL locations, each with the time by which it had been reached. */
+  readonly walSamples?: readonly (readonly [string, number])[] | undefined;
   /** Commits are known to wait for the standbys once a checkpoint has started at or after this location. */
   readonly barrier?: string | undefined;
   /** The instance has been started since this node last saw a primary or was one. */

@@ -1,5 +1,9 @@
 import t from 'tap';
-import { changedPostgresLagStates, trackUnconfirmedWal } from '#src/replication/asynchronous.js';
+import {
+  changedPostgresLagStates,
+  recentWalSamples,
+  type WalSample,
+} from '#src/replication/asynchronous.js';
 import type { PostgresDataState } from '#src/election/election.js';
 
 type Given = {
@@ -58,15 +62,20 @@ void t.test('after a split brain, an outdated primary does not change the data s
 void t.test('a standby that leaves a little WAL unconfirmed for long is outdated', (t) => {
   const states = { hatwo: 'complete' } as const;
   t.same(changed({ lagBytes: 1, states, overdue: ['hatwo'] }), { hatwo: 'outdated' });
-  const at = (flushed: bigint): { node: string; flushed: bigint }[] => [{ node: 'hatwo', flushed }];
-  const first = trackUnconfirmedWal({}, at(5n), [9n, 1000]);
-  t.same(first, { hatwo: ['9', 1000] });
-  t.same(
-    trackUnconfirmedWal(first, at(8n), [20n, 2000]),
-    first,
-    'it is still behind that location',
-  );
-  t.same(trackUnconfirmedWal(first, at(9n), [20n, 2000]), { hatwo: ['20', 2000] });
-  t.same(trackUnconfirmedWal(first, at(9n), [9n, 99_000]), {}, 'an idle database does not lag');
+  t.end();
+});
+
+void t.test('a standby needs the WAL that is older than the limit, whenever it connects', (t) => {
+  /** Returns the samples after the monitors, if the location is always the number of the second. */
+  const after = (seconds: readonly number[], limitMs = 30_000) =>
+    seconds.reduce<readonly WalSample[]>(
+      (samples, second) => recentWalSamples(samples, [String(second), 1000 * second], limitMs),
+      [],
+    );
+  const everyOther = Array.from({ length: 501 }, (_, index) => 2 * index);
+  t.equal(after([5])[0]?.[0], '5', 'without a history, only the current location suffices');
+  t.equal(after(everyOther)[0]?.[0], '970');
+  t.equal(after([0, 60, 120])[0]?.[0], '60', 'the monitor is slower than the limit');
+  t.ok(after(everyOther, 600_000).length <= 17, 'a long limit needs no more samples');
   t.end();
 });

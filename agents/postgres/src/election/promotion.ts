@@ -243,7 +243,7 @@ async function publishPromotion(
     publishRunningPostgres(world, view, facts),
     publishPostgresRole(world, { kind: 'primary', timeline }),
     setPromotionScore(world, POSTGRES_PRIMARY_SCORE),
-    rememberPostgres(world, { barrier: undefined, unconfirmed: undefined }).then(() =>
+    rememberPostgres(world, { barrier: undefined, walSamples: undefined }).then(() =>
       notePostgresPrimary(world, true),
     ),
   ]);

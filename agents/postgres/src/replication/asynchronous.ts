@@ -8,7 +8,7 @@ import type { SynchronousFacts } from './synchronous.ts';
 
 export type PostgresLagFacts = Omit<SynchronousFacts, 'required'> & {
   readonly maxLagBytes: number;
-  /** Standbys that have left WAL unconfirmed for longer than `max_lag_time`. */
+  /** Standbys that may lack WAL that is older than `max_lag_time`. */
   readonly overdue: readonly string[];
 };
 
@@ -34,23 +34,24 @@ export function changedPostgresLagStates(facts: PostgresLagFacts): PostgresDataS
   return changes;
 }
 
-/** Maps each standby to a WAL location (in decimal) and the time by which the primary had reached it. */
-export type UnconfirmedWal = Readonly<Record<string, readonly [string, number]>>;
+/** A WAL location (in decimal), and the time by which the primary had reached it. */
+export type WalSample = readonly [string, number];
+
+/** The number of samples that cover `max_lag_time`. */
+const SAMPLES_MAX = 16;
 
 /**
- * Keeps a standby's entry until the standby has flushed the WAL location in that entry. Entries therefore do not age
- * while the database is idle.
+ * Returns the samples of the last `maxLagMs`, oldest first. A standby that has flushed the first one lacks no older
+ * WAL, regardless of when it has connected. The previous sample is always kept, because a standby of a busy server
+ * never has the current location.
  */
-export function trackUnconfirmedWal(
-  before: UnconfirmedWal,
-  standbys: readonly { readonly node: string; readonly flushed: bigint }[],
-  [location, now]: readonly [bigint, number],
-): UnconfirmedWal {
-  return Object.fromEntries(
-    standbys.flatMap(({ node, flushed }) => {
-      const entry = Object.hasOwn(before, node) ? before[node] : undefined;
-      if (entry !== undefined && flushed < BigInt(entry[0])) return [[node, entry] as const];
-      return flushed < location ? [[node, [String(location), now]] as const] : [];
-    }),
-  );
+export function recentWalSamples(
+  before: readonly WalSample[],
+  current: WalSample,
+  maxLagMs: number,
+): readonly WalSample[] {
+  const ageOf = ([, at]: WalSample): number => current[1] - at;
+  const last = before.at(-1);
+  const kept = before.filter((each) => each === last || ageOf(each) <= maxLagMs);
+  return last !== undefined && ageOf(last) < maxLagMs / SAMPLES_MAX ? kept : [...kept, current];
 }

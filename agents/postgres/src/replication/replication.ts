@@ -5,7 +5,7 @@
  * check that no dropped node is unclean, and only then change the setting. To add a standby, change the setting, wait
  * for a checkpoint and for the standby to flush its WAL, update the record, and then update the mark.
  */
-import { changedPostgresLagStates, trackUnconfirmedWal } from './asynchronous.ts';
+import { changedPostgresLagStates, recentWalSamples } from './asynchronous.ts';
 import { publishPostgresReport, readPostgresNodes, readPostgresView } from '../election/cluster.ts';
 import { isDurableCommitSetting, type PostgresConfiguration } from '../server/configuration.ts';
 import type { PostgresDataStates, PostgresView } from '../election/election.ts';
@@ -252,13 +252,14 @@ async function passBarrier(world: PostgresWorld, server: PostgresProcess): Promi
 async function recordLags(world: PostgresWorld, primary: Primary): Promise<void> {
   const { server, view, facts } = primary;
   const { maxLagBytes, maxLagMs } = world.settings;
-  const now = world.monotonicNow();
-  const before = (await readPostgresMemory(world)).unconfirmed ?? {};
-  const unconfirmed = trackUnconfirmedWal(before, facts.standbys, [facts.position.location, now]);
-  await rememberPostgres(world, { unconfirmed });
-  const overdue = Object.entries(unconfirmed).flatMap(([node, [, since]]) =>
-    now - since > maxLagMs ? [node] : [],
+  const samples = recentWalSamples(
+    (await readPostgresMemory(world)).walSamples ?? [],
+    [String(facts.position.location), world.monotonicNow()],
+    maxLagMs,
   );
+  await rememberPostgres(world, { walSamples: samples });
+  const due = BigInt(samples[0]?.[0] ?? facts.position.location);
+  const overdue = facts.standbys.filter(({ flushed }) => flushed < due).map(({ node }) => node);
   const proposed = changedPostgresLagStates({
     ...view,
     standbys: facts.standbys,

@@ -30,7 +30,9 @@ function startByUnit(node: PostgresNode, ledger: Ledger): void {
   const server = new Server(node, data, {});
   noteStartByHand(node.host, node.site.resource);
   // `checkUnitGuard` covers this case. A power cut during a promotion precedes the guard.
-  server.isByHand = !server.isStandby;
+  const endsRecovery = server.isStandby && !node.has('standby.signal');
+  if (endsRecovery) server.promote();
+  server.isByHand = endsRecovery || !server.isStandby;
   if (server.isByHand) ledger.forgive('a unit has started a primary');
 }
 

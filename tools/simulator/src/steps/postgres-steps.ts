@@ -11,8 +11,10 @@ function crash({ node, database, step }: Target): void {
   const { value, forMs = 0 } = step;
   // In a container, the agent cannot tell whose backend an orphan is.
   const leavesBackend = value === 'postmaster' && !hasSetup(database.design, 'container');
+  // The working directory of a process, which alone identifies a server that the agent has never seen, is not simulated.
+  const removesPidFile = value === 'pid-file' && node.server?.isByHand !== true;
   if (leavesBackend) node.server?.leaveBackend(forMs);
-  else if (value === 'pid-file') node.files.delete(`${DATA}/postmaster.pid`);
+  else if (removesPidFile) node.files.delete(`${DATA}/postmaster.pid`);
   else if (value === 'job')
     for (const { name, onSignal } of node.ownProcesses()) {
       if (name === 'sh') onSignal('SIGKILL');

@@ -119,7 +119,11 @@ export async function mayStartWith(
   return (await readDrbdResourceGenerations(limited, resource)).some(isNewGeneration);
 }
 
-async function isPeerPromotable({ attributes, resource, node }: VolumeContext): Promise<boolean> {
+export async function isPeerPromotable({
+  attributes,
+  resource,
+  node,
+}: VolumeContext): Promise<boolean> {
   const scores = await attributes.getAll(`master-${resource}`).catch(() => []);
   return [...scores].some(([holder]) => holder !== node);
 }

@@ -25,7 +25,7 @@ import {
   readConstraints,
 } from './constraint.ts';
 import { readCopyStatus, runDrbdsetup } from './drbdadm.ts';
-import { readFailedDisk } from './failed-disk.ts';
+import { isPeerPromotable, readFailedDisk } from './failed-disk.ts';
 import { isYielding } from './handover.ts';
 import type { VolumeContext } from './parameters.ts';
 import { type LimitedContext, pacer, withTimeLimit } from './wait.ts';
@@ -80,7 +80,7 @@ async function reviewConstraint(
   status: DrbdStatus,
 ): Promise<void> {
   if (await mayHaveConstraints(context)) await removeStaleConstraint(context, resource, status);
-  else await recordForcedPromotion(context, status);
+  else await restoreConstraint(context, status);
 }
 
 /** Resumes I/O once the peer cannot be promoted. Returns the new status, or undefined if that is not proven yet. */
@@ -127,12 +127,14 @@ async function awaitHandler(context: LimitedContext, { name }: DrbdResource): Pr
 }
 
 /**
- * The handler creates no constraint when an administrator forces a promotion. The peer would return with a disk that is
- * `UpToDate` too, and a preference could move the service to it.
+ * A primary can write alone without a constraint in two cases. The handler creates none when an administrator forces a
+ * promotion, and the peer would return with a disk that is `UpToDate` too. The peer's unfence handler removes it
+ * regardless of its owner, even if the connection has failed again since the resynchronization.
  */
-async function recordForcedPromotion(context: VolumeContext, status: DrbdStatus): Promise<void> {
-  const isAlone = status.role === 'Primary' && !isDrbdConnected(status);
-  if (isAlone && (await hasNodeStartedAlone(context.attributes))) await addOwnConstraint(context);
+async function restoreConstraint(context: VolumeContext, status: DrbdStatus): Promise<void> {
+  if (status.role !== 'Primary' || isDrbdConnected(status)) return;
+  if ((await hasNodeStartedAlone(context.attributes)) || (await isPeerPromotable(context)))
+    await addOwnConstraint(context);
 }
 
 /** Of two suspended primaries, the one with the guest should continue, unless its node is gone. */

@@ -126,6 +126,19 @@ testEachVersion(
   },
 );
 
+testEachVersion(
+  'a constraint that a late unfence handler has removed is restored',
+  async (t, version) => {
+    const node = primary(version);
+    node.drbd.cutLink();
+    await node.monitor();
+    t.same(node.constraints(), [], 'a peer without a score cannot be promoted');
+    node.host.nodeAttributes.get('master-disk')?.set('hatwo', '10000');
+    await node.monitor();
+    t.same(node.constraints(), [ORIGINAL]);
+  },
+);
+
 testEachVersion('a notification resumes I/O, but a probe changes nothing', async (t, version) => {
   const node = primary(version);
   node.suspend('fencing');

@@ -92,7 +92,8 @@ export class Handlers {
       log(`fence-peer failed: no clone in the cluster has drbd_resource=${config.resource}`);
       return ok(FENCE_PEER_FAILED);
     }
-    const refusal = this.#findRefusal(constraint.id, constraint.node);
+    const isPeerMember = !(await isConfirmedOff(client, config.peer.name));
+    const refusal = this.#findRefusal(constraint.id, constraint.node, isPeerMember);
     if (refusal !== undefined) return ok(refusal);
     const change = constraintChange(constraint, config.local.name);
     const receipt = await client.call('cib.change', { ...change, words: 'simulated-fence-peer' });
@@ -104,14 +105,15 @@ export class Handlers {
     return fail(`${config.peer.name} is neither a member nor confirmed off`);
   }
 
-  #findRefusal(id: string, allowed: string | undefined): number | undefined {
+  #findRefusal(id: string, allowed: string | undefined, isPeerMember: boolean): number | undefined {
     const { root, config, log } = this.#context;
     const { disk = 'UpToDate' } = readDrbdNodeStatus(root) ?? {};
-    if (allowed === undefined) return findFencePeerRefusal({ disk, constraint: 'none' });
+    if (allowed === undefined)
+      return findFencePeerRefusal({ disk, constraint: 'none', isPeerMember });
     const constraint = allowed === config.local.name ? 'own' : 'peer';
     if (constraint === 'peer')
       log(`fence-peer failed: ${id} allows only ${allowed} to be promoted`);
-    return findFencePeerRefusal({ disk, constraint });
+    return findFencePeerRefusal({ disk, constraint, isPeerMember });
   }
 
   async #removeConstraint(client: Client): Promise<Result<number, string>> {

@@ -7,12 +7,18 @@ export type FencePeerFacts = {
   readonly disk: DiskState | 'Failed';
   /** The node that an existing constraint allows to be promoted. */
   readonly constraint: 'none' | 'own' | 'peer';
+  readonly isPeerMember: boolean;
 };
 
 export const FENCE_PEER_FAILED = 1;
 
 /** Returns the exit code with which the handler gives up, or undefined if it places or keeps its constraint. */
-export function findFencePeerRefusal({ disk, constraint }: FencePeerFacts): number | undefined {
+export function findFencePeerRefusal({
+  disk,
+  constraint,
+  isPeerMember,
+}: FencePeerFacts): number | undefined {
   if (constraint === 'peer') return FENCE_PEER_FAILED;
-  return constraint === 'none' && disk !== 'UpToDate' ? FENCE_PEER_EXIT.unreachable : undefined;
+  const isInDoubt = constraint === 'none' && disk !== 'UpToDate' && !isPeerMember;
+  return isInDoubt ? FENCE_PEER_EXIT.unreachable : undefined;
 }

@@ -7,7 +7,7 @@ import t from 'tap';
 import { type FencePeerFacts, findFencePeerRefusal } from '#src/fence-peer.js';
 import { FENCE_PEER_EXIT } from '#src/fencing.js';
 
-type Case = FencePeerFacts & {
+type Case = Omit<FencePeerFacts, 'isPeerMember'> & {
   readonly event: string;
   readonly peer: string;
   readonly handler: string;
@@ -24,11 +24,12 @@ void t.test('the model gives up exactly when the real handler does', (t) => {
   t.ok(calls.length > 0);
   for (const call of calls) {
     const { event, peer, constraint, code, constraintAfter } = call;
-    const refusal = findFencePeerRefusal(call);
-    const success = peer === 'member' ? FENCE_PEER_EXIT.outdated : FENCE_PEER_EXIT.fenced;
+    const refusal = findFencePeerRefusal({ ...call, isPeerMember: peer === 'member' });
+    // DRBD treats these two codes alike.
+    const isSuccess = code === FENCE_PEER_EXIT.outdated || code === FENCE_PEER_EXIT.fenced;
     t.same(
-      refusal === undefined ? [success, 'own'] : [refusal, constraint],
-      [code, constraintAfter],
+      refusal === undefined ? ['success', 'own'] : [refusal, constraint],
+      [isSuccess ? 'success' : code, constraintAfter],
       `${event}; peer: ${peer}; constraint: ${constraint}`,
     );
   }

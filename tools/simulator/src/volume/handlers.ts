@@ -101,7 +101,11 @@ export class Handlers {
       exit(isProven ? FENCE_PEER_EXIT[success] : FENCE_PEER_FAILED);
     };
     const owner = allowed === host.name ? 'own' : 'peer';
-    const refusal = findFencePeerRefusal({ disk: readDisk(), constraint: isNew ? 'none' : owner });
+    const refusal = findFencePeerRefusal({
+      disk: readDisk(),
+      constraint: isNew ? 'none' : owner,
+      isPeerMember: success === 'outdated',
+    });
     if (refusal !== undefined) exit(refusal);
     else
       host.later(between(random, 1, 100), () => {

@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import {
   copyFileSync,
   existsSync,
-  lstatSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -22,9 +21,7 @@ const documents = [
   ...readdirSync(ROOT).filter((name) => name.endsWith('.md')),
   ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
-    .map((name) => join('docs', name))
-    // The links of a page that is also reachable under its former name are relative to its real location.
-    .filter((name) => !lstatSync(join(ROOT, name)).isSymbolicLink()),
+    .map((name) => join('docs', name)),
   ...readdirSync(join(ROOT, 'packages'))
     .map((name) => (name === 'README.md' ? 'packages/README.md' : `packages/${name}/README.md`))
     .filter((name) => existsSync(join(ROOT, name))),

@@ -70,7 +70,7 @@ void t.test('fence_ifmib keeps a port disabled until its node rejoins', OPTIONS,
   const until = (what: string, check: () => boolean) => eventually(what, check, { describe: log });
   const service =
     'primitive web ocf:holdfast:dummy op monitor interval=10s\nlocation home web 100: hatwo\n';
-  t.match(await one.crm('configure', service + example('fence-switch.md', 'switch', ports)), {
+  t.match(await one.crm('configure', service + example('fence-devices.md', 'switch', ports)), {
     code: 0,
     err: /^$/,
   });

@@ -151,7 +151,7 @@ function virtualMachine(hypervisor: Hypervisor): FenceKind {
       return [{ id: ownFenceDeviceId(node), agent, parameters }];
     },
     caveat:
-      'the loss of a physical host is recovered only with a second host and crm cluster init watchdog; never save or suspend a running node, because it counts as off and then resumes with its services (docs/operate/fence-vm.md)',
+      'the loss of a physical host is recovered only with a second host and crm cluster init watchdog; never save or suspend a running node, because it counts as off and then resumes with its services (docs/operate/fence-devices.md#fencing-virtual-machines)',
   };
 }
 

@@ -60,7 +60,7 @@ function httpsLogin(known: SetupAnswers): readonly SetupQuestion[] {
     proposal: known['fence-certificate'] ?? 'system',
     check: matching(
       /^(system|insecure)$/,
-      "this agent takes no fingerprint or CA file; add the CA to every node's trust store (docs/operate/fence-vm.md) and enter system, or enter insecure",
+      "this agent takes no fingerprint or CA file; add the CA to every node's trust store (docs/operate/fence-devices.md#fencing-virtual-machines) and enter system, or enter insecure",
     ),
   };
   return [certificate, PASSWORD];

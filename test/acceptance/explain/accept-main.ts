@@ -27,7 +27,7 @@ const INTRODUCTION = `# Troubleshooting transcripts
 
 These transcripts show the output of [\`crm status\` and \`crm explain\`](explain.md) for five failures, and the result of running the commands that they suggest.
 
-\`npm run accept -- explain --write\` generates this page. It runs two real daemons in network namespaces with a [simulated PDU](lab.md), copies each fix from the preceding output, and fails unless the cluster recovers. In every scenario, \`web\` starts on hatwo and the token timeout is 1 s. Lines in parentheses describe events outside the terminal, \`…\` replaces the first part of the status, and paths omit each node's root directory.
+\`npm run accept -- explain --write\` generates this page. It runs two real daemons in network namespaces with a [simulated PDU](../internals/lab.md), copies each fix from the preceding output, and fails unless the cluster recovers. In every scenario, \`web\` starts on hatwo and the token timeout is 1 s. Lines in parentheses describe events outside the terminal, \`…\` replaces the first part of the status, and paths omit each node's root directory.
 `;
 
 let running: PoweredPair | undefined;

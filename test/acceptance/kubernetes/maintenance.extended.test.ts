@@ -1,4 +1,4 @@
-/** Follows docs/operate/kubernetes-maintenance.md, and then the walk-through of docs/guide/kubernetes.md. */
+/** Follows docs/operate/kubernetes.md#maintaining-kubernetes, and then the walk-through of docs/guide/kubernetes.md. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -24,9 +24,9 @@ import { checkInvariants } from './invariants.js';
 /** The manual's wait after the upgrade of a kubelet. */
 const KUBELET_WAIT_MS = 60_000;
 
-function blocks(title: string, page = 'operate/kubernetes-maintenance'): string[] {
+function blocks(title: string, page = 'operate/kubernetes'): string[] {
   const manual = readFileSync(join(CHECKOUT, `docs/${page}.md`), 'utf8');
-  const section = manual.split(/^## /m).find((each) => each.startsWith(title)) ?? '';
+  const section = manual.split(/^###? /m).find((each) => each.startsWith(title)) ?? '';
   return [...section.matchAll(/```sh\n# on .*\n([^`]*)```/g)].map(([, script = '']) => script);
 }
 
@@ -35,7 +35,9 @@ const PRELUDE = `apt-get() { :; }
 kubeadm() { [ $1 != upgrade ] || set -- "$@" --ignore-preflight-errors SystemVerification; command kubeadm "$@"; }`;
 
 function follow(host: SystemdHost, title: string, index = 0): Promise<string> {
-  return host.must(`${PRELUDE}\n${blocks('# ').join('')}${blocks(title)[index] ?? 'false'}`);
+  return host.must(
+    `${PRELUDE}\n${blocks('Maintaining Kubernetes').join('')}${blocks(title)[index] ?? 'false'}`,
+  );
 }
 
 async function holderOf({ hosts }: Kubernetes, address: string): Promise<SystemdHost> {

@@ -1,4 +1,4 @@
-/** The sites of docs/operate/fence-vm.md. */
+/** The sites of docs/operate/fence-devices.md#fencing-virtual-machines. */
 import assert from 'node:assert/strict';
 import type { SystemdHost, SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import { domainOf, LIBVIRT_PACKAGES, startLibvirt } from './libvirt.ts';

@@ -1,4 +1,4 @@
-/** Follows docs/operate/ups.md with Debian's NUT, its dummy driver and a PostgreSQL pair. */
+/** Follows docs/operate/routine.md#shutting-down-on-battery with Debian's NUT, its dummy driver and a PostgreSQL pair. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
@@ -11,7 +11,7 @@ import {
 } from '@holdfast/harness/systemd-hosts.js';
 import t from 'tap';
 
-const MANUAL = readFileSync(join(CHECKOUT, 'docs/operate/ups.md'), 'utf8');
+const MANUAL = readFileSync(join(CHECKOUT, 'docs/operate/routine.md'), 'utf8');
 const ADDRESS = '10.78.0.110';
 const sql = (query: string) =>
   `PGCONNECT_TIMEOUT=3 PGPASSWORD=tiger psql -XAtq -h ${ADDRESS} -U postgres -c "${query}"`;

@@ -30,7 +30,7 @@ export function findingsPage() {
   ]);
   return page([
     '# Finding codes',
-    'The impact of a [finding](../operate/findings.md) determines which outputs report it. A finding may prevent any `rehearsal`, a rehearsal with a `power-cycle`, the `takeover` from a member whose disk hangs, or the start of `crm setup`.',
+    'The impact of a [finding](../operate/readiness.md#findings) determines which outputs report it. A finding may prevent any `rehearsal`, a rehearsal with a `power-cycle`, the `takeover` from a member whose disk hangs, or the start of `crm setup`.',
     ...sections,
   ]);
 }

@@ -28,7 +28,11 @@ const INSTEAD: ReadonlyMap<string, string> = new Map([
     'use "show DECISION --save-input FILE", then "crm simulate --xml-file FILE --save-dot FILE"',
   ],
   ...['geo_init', 'geo_join', 'geo_init_arbitrator'].map(
-    (name) => [`cluster ${name}`, 'write booth.conf as docs/operate/tickets.md describes'] as const,
+    (name) =>
+      [
+        `cluster ${name}`,
+        'write booth.conf as docs/operate/racks-and-sites.md#failing-over-between-sites-with-tickets describes',
+      ] as const,
   ),
   ['cluster crash_test', 'use "crm fence drill NODE --really" to fence a node'],
   [

@@ -74,7 +74,7 @@ void t.test('the promotable template passes', async (t) => {
 });
 
 void t.test("the lab's example runs", async (t) => {
-  t.match(await sh(blocks('operate/lab.md', 'sh').join('')), {
+  t.match(await sh(blocks('internals/lab.md', 'sh').join('')), {
     code: 0,
     out: /lie=true[^]*hatwo +off/,
   });

@@ -1,4 +1,4 @@
-/** Planned work, as described in `docs/operate/routine.md` and `docs/operate/ups.md`. */
+/** Planned work, as described in `docs/operate/routine.md`. */
 import { between, type Host } from '@holdfast/world';
 import { quorateMembers } from '../checks/quorum.ts';
 import { FAILOVER_MS } from '../exercises/bench.ts';

@@ -76,7 +76,7 @@ export function hypervisorLoginAdvice(device: FenceDeviceSetup): string {
     isVerified === undefined
       ? ''
       : ` The certificate must be issued for ${ip}, by a CA that every node trusts.`;
-  return `Check the user, its password and its privileges for the machine ${plug} on ${ip} (docs/operate/fence-vm.md).${trust}`;
+  return `Check the user, its password and its privileges for the machine ${plug} on ${ip} (docs/operate/fence-devices.md#fencing-virtual-machines).${trust}`;
 }
 
 /** Formats the output of the action `list`, whose lines are `PLUG,ALIAS`. Returns undefined if it names no machine. */

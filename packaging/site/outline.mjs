@@ -31,7 +31,7 @@ export function sectionsOf(tokens) {
 }
 
 /**
- * Each level 2 heading of the index begins a group, and so does a table row whose first cell has no link.
+ * Each level 2 heading of the index begins a group, and each level 3 heading a group within it.
  * @param {Token[]} tokens
  * @returns {Group}
  */
@@ -42,15 +42,14 @@ export function navigationOf(tokens) {
   };
   const top = { title: '', urls: [], groups: [] };
   let part = top;
-  let row;
+  let group = top;
   for (const [index, token] of tokens.entries()) {
-    if (token.type === 'tr_close') row = undefined;
     if (token.type !== 'inline') continue;
     const urls = targetsOf(token).map(({ url }) => url);
-    const isFirstCell = tokens[index - 1].tag === 'td' && tokens[index - 2].tag === 'tr';
-    if (tokens[index - 1].tag === 'h2') part = addGroup(top, token);
-    else if (isFirstCell && urls.length === 0) row = addGroup(part, token);
-    else (row ?? part).urls.push(...urls.filter((url) => url.endsWith('.html')));
+    const { tag } = tokens[index - 1];
+    if (tag === 'h2') group = part = addGroup(top, token);
+    else if (tag === 'h3') group = addGroup(part, token);
+    else group.urls.push(...urls.filter((url) => url.endsWith('.html')));
   }
   return top;
 }

@@ -53,7 +53,7 @@ function readManual(root, markdown) {
   for (const path of [INDEX, ...pagesBelow(root, 'docs')]) {
     const source = findSource(root, path);
     if (source === undefined) throw new Error(`${path} does not link to a file in the checkout`);
-    add(source);
+    if (source.kind !== 'code') add(source);
   }
   const pages = [];
   // The loop also visits the entries that it adds.

@@ -1,6 +1,7 @@
 // Decides what the site makes of each file of the checkout, and where it puts the result.
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join, posix, relative } from 'node:path';
+import { SPECIFICATIONS } from '../../tools/build/manual/install.mjs';
 
 /**
  * @typedef {object} Source
@@ -26,6 +27,7 @@ export function findSource(root, name) {
   const path = relative(realpathSync(root), realpathSync(join(root, name)));
   if (path.split('/')[0] === '..') return undefined;
   const url = path.startsWith('docs/') ? path.slice('docs/'.length) : `project/${path}`;
+  if (path.startsWith(SPECIFICATIONS)) return { kind: 'code', path, url };
   if (statSync(join(root, path)).isDirectory())
     return (
       findSource(root, posix.join(path, 'README.md')) ?? {

@@ -12,9 +12,9 @@ const INDEX = `# Manual
 
 ## Guide
 
-| topic | pages |
-| --- | --- |
-| Basics | [first](guide/a.md#crm-status--json-1) |
+### Basics
+
+- [first](guide/a.md#crm-status--json-1)
 `;
 
 const PAGE = `# The <name> page
@@ -106,6 +106,7 @@ const needsBrowser = { skip: missing({ packages: ['chromium'] }) };
 void t.test('the manual can be read and searched from its files', needsBrowser, async (t) => {
   const out = join(resolve(t.testdir()), 'a site #1');
   t.match(build('--out', out), { status: 0, stderr: /^$/ });
+  t.notOk(existsSync(join(out, 'internals/spec')), 'the specifications are left out');
   const browser = await chromium.launch({ executablePath: '/usr/bin/chromium' });
   t.teardown(() => browser.close());
   const base = `${pathToFileURL(out).href}/`;

@@ -1,19 +1,12 @@
 // Copies the manual and the examples into a package.
-import {
-  cpSync,
-  existsSync,
-  lstatSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ROOT } from '../workspaces.mjs';
 
 const PAGES = ['README.md', 'CHANGELOG.md', 'SECURITY.md'];
 const DIRECTORIES = ['docs', 'examples'];
+/** The specifications describe other programs, and only contributors need them. */
+export const SPECIFICATIONS = 'docs/internals/spec';
 const SHIPPED = [...PAGES, ...DIRECTORIES];
 const BUILD_OUTPUT = ['node_modules', 'dist', 'dist-test'];
 
@@ -22,12 +15,12 @@ const BLOCK_OR_LINK = /^```.*?^```|!?\[([^\]\n]+)\]\((?!\w+:)([^)#\s]+)[^)\s]*\)
 
 /** @param {string} target */
 export function installManual(target) {
-  const filter = (path) => !BUILD_OUTPUT.includes(basename(path));
+  const filter = (path) =>
+    !BUILD_OUTPUT.includes(basename(path)) && path !== join(ROOT, SPECIFICATIONS);
   for (const name of SHIPPED)
     cpSync(join(ROOT, name), join(target, name), {
       recursive: true,
       filter,
-      verbatimSymlinks: true,
     });
   resolveManualLinks(target);
 }
@@ -37,19 +30,18 @@ export function installManual(target) {
  * @param {string} root
  */
 export function resolveManualLinks(root) {
-  const isShipped = (path) => SHIPPED.includes(path.split('/')[0]) && existsSync(join(root, path));
+  const isShipped = (path) =>
+    SHIPPED.includes(path.split('/')[0]) &&
+    !path.startsWith(SPECIFICATIONS) &&
+    existsSync(join(root, path));
   const files = DIRECTORIES.flatMap((directory) =>
     readdirSync(join(root, directory), { recursive: true }).map((name) => join(directory, name)),
   );
   for (const page of [...PAGES, ...files.filter((name) => name.endsWith('.md'))]) {
     const path = join(root, page);
-    // npm drops symbolic links, and a page's relative links are dead if it is read from another directory.
-    const text = lstatSync(path).isSymbolicLink()
-      ? `See [${readlinkSync(path)}](${readlinkSync(path)}).\n`
-      : readFileSync(path, 'utf8').replace(BLOCK_OR_LINK, (all, label, file) =>
-          file === undefined || isShipped(join(dirname(page), file)) ? all : label,
-        );
-    rmSync(path);
+    const text = readFileSync(path, 'utf8').replace(BLOCK_OR_LINK, (all, label, file) =>
+      file === undefined || isShipped(join(dirname(page), file)) ? all : label,
+    );
     writeFileSync(path, text);
   }
 }

@@ -103,7 +103,7 @@ async function load({ work, op, name }: UnitRun): Promise<UnitProperties | undef
       ? isMissing || unit?.NeedDaemonReload === 'yes'
       : isMissing && op.agent.class !== 'systemd' && op.intervalMs === 0;
   if (!isOutdated) return unit;
-  await work.run('daemon-reload');
+  await work.reload();
   return work.look(name);
 }
 
@@ -174,7 +174,7 @@ async function stop(run: UnitRun, unit: UnitProperties): Promise<OperationResult
   tools.units.exits.forget(unit.Id);
   storeAliasTarget(tools.stateFolder, name, undefined);
   // During a shutdown, this also releases the units that this one follows, which another agent may have to stop.
-  if (tools.units.dropIns.remove([unit.Id, name])) await work.run('daemon-reload');
+  if (tools.units.dropIns.remove([unit.Id, name])) await work.reload();
   return success();
 }
 

@@ -72,7 +72,7 @@ function surveyUnits(tools: AgentRunnerTools): Promise<readonly UnitWarning[] | 
       const { controlled, needsReload } = updateDropIns(tools, steady, changed, daemon);
       const claims = [...examined.map((each) => claimOf(tools, each, changed)), ...ofUnplaced];
       const guards = await updateGuards(tools, claims, guarded);
-      if (needsReload || guards.needsReload) await work.run('daemon-reload');
+      if (needsReload || guards.needsReload) await work.reload();
       if (named.length > 0) await guardContainers(tools, all);
       await stopIdleAutomounts(work, claims);
       if (ownDropIns(tools).length > 0) await work.startHandover();
@@ -121,7 +121,7 @@ function liftGuards(tools: AgentRunnerTools): void {
 async function releaseUnits(tools: AgentRunnerTools): Promise<void> {
   tools.units.isReleased = true;
   if (!tools.units.dropIns.remove(ownDropIns(tools))) return;
-  await withSystemd(tools, (work) => work.run('daemon-reload'));
+  await withSystemd(tools, (work) => work.reload());
 }
 
 /** A node with its own root directory shares systemd with the host, so the drop-ins may be another daemon's. */

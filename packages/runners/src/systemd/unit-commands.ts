@@ -6,6 +6,7 @@ import { type AgentChild, type ChildEnd, startChild } from '../process/child.ts'
 import { agentEnvironment } from '../ocf/environment.ts';
 import { agentResultWithoutRun, AGENT_RUNNER_EXIT_CODES, agentRunResult } from '../results.ts';
 import { HANDOVER_UNIT } from './drop-ins.ts';
+import { SystemdReloads } from './reloads.ts';
 import { readUnitFamily, type ReadUnits, type UnitFamily } from './unit-family.ts';
 import { isUnitActive, isUnitChanging, type UnitProperties } from './unit-properties.ts';
 import { type Systemctl, SystemdUnitStates } from './unit-states.ts';
@@ -49,7 +50,7 @@ export function failedCommand(ended: ChildEnd | undefined): OperationResult | un
 export class SystemdUnitCommands {
   readonly #tools: AgentRunnerTools;
   readonly #systemctl: Systemctl;
-  readonly #states: SystemdUnitStates;
+  readonly #shared: Shared;
   readonly #cancellations = new Set<() => void>();
   #isKilled = false;
   #failedQuery: ChildEnd | undefined;
@@ -57,7 +58,7 @@ export class SystemdUnitCommands {
   constructor(tools: AgentRunnerTools, path: string, mark: string) {
     this.#tools = tools;
     this.#systemctl = systemctlOf(tools, path, mark);
-    this.#states = systemdUnitStatesOf(tools, path);
+    this.#shared = sharedOf(tools, path);
   }
 
   get failure(): OperationResult {
@@ -81,6 +82,14 @@ export class SystemdUnitCommands {
   /** Runs systemctl. After a kill, it runs nothing and returns undefined. */
   run(...args: readonly string[]): Promise<ChildEnd | undefined> {
     return this.#untilKilled<ChildEnd>((resolve) => this.#systemctl(args, resolve).kill);
+  }
+
+  /** Makes systemd read the changed drop-ins. A kill ends only the wait, because other operations share the reload. */
+  async reload(): Promise<void> {
+    await this.#untilKilled<unknown>((resolve) => {
+      void this.#shared.reloads.request().then(resolve);
+      return resolve.bind(undefined, undefined);
+    });
   }
 
   /** Reads a unit's properties, retrying if systemd does not respond. */
@@ -138,7 +147,7 @@ export class SystemdUnitCommands {
 
   #lookOnce(name: string): Promise<UnitProperties | undefined> {
     return this.#untilKilled<UnitProperties>((resolve) => {
-      const reading = this.#states.read(name, (read) => {
+      const reading = this.#shared.states.read(name, (read) => {
         if (read.kind === 'failed') this.#failedQuery = read.ended;
         resolve(read.kind === 'read' ? read.state : undefined);
       });
@@ -185,16 +194,18 @@ export function unrecorded(tools: AgentRunnerTools): AgentRunnerTools {
   return { ...tools, childOptions: { ...tools.childOptions, onSpawned: () => undefined } };
 }
 
-/** One instance is shared by all operations of a node's runners. */
-const known = new WeakMap<AgentRunnerTools['host'], SystemdUnitStates>();
+type Shared = { readonly states: SystemdUnitStates; readonly reloads: SystemdReloads };
 
-function systemdUnitStatesOf(tools: AgentRunnerTools, systemctl: string): SystemdUnitStates {
-  const before = known.get(tools.host);
-  if (before !== undefined) return before;
-  const ask = systemctlOf(unrecorded(tools), systemctl, `units-${randomUUID()}`);
-  const made = new SystemdUnitStates(ask);
-  known.set(tools.host, made);
-  return made;
+/** One instance is shared by all operations of a node's runners. */
+const known = new WeakMap<AgentRunnerTools['host'], Shared>();
+
+function sharedOf(tools: AgentRunnerTools, systemctl: string): Shared {
+  return known.getOrInsertComputed(tools.host, () => {
+    const ask = systemctlOf(unrecorded(tools), systemctl, `units-${randomUUID()}`);
+    const reload = (): Promise<ChildEnd> =>
+      new Promise((resolve) => ask(['daemon-reload'], resolve));
+    return { states: new SystemdUnitStates(ask), reloads: new SystemdReloads(reload) };
+  });
 }
 
 /**

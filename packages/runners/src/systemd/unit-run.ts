@@ -54,7 +54,7 @@ export async function takeControl(
   const mayRecycle = serviceOf(run)?.mayRecycle === true;
   const written = tools.units.dropIns.write(family, daemon, mayRecycle, isStampShared(tools, unit));
   if (!written.ok) return unitFailure(written.fault);
-  if (written.value) await work.run('daemon-reload');
+  if (written.value) await work.reload();
   await work.startHandover();
   return undefined;
 }

@@ -29,7 +29,7 @@ export const UNIT_PROPERTIES = [
   ...['ExecCondition', 'ExecStartPre', 'ExecStart', 'ExecStartPost'],
   ...['ExecStopPre', 'ExecStop', 'ExecStopPost'],
   ...['SourcePath', 'WorkingDirectory'],
-  'Persistent',
+  ...['Persistent', 'RandomizedDelayUSec'],
   ...['TimersCalendar', 'TimersMonotonic', 'LastTriggerUSecMonotonic'],
   ...['InactiveEnterTimestampMonotonic', 'InactiveExitTimestampMonotonic'],
   ...['ActiveEnterTimestampMonotonic', 'ActiveExitTimestampMonotonic'],

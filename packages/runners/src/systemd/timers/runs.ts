@@ -4,7 +4,7 @@ import { errorMessage, fail, ok, type Result, wallClockNow } from '@holdfast/bas
 import type { AgentRunnerTools } from '../../types.ts';
 import { type SystemdUnitCommands, withSystemd } from '../unit-commands.ts';
 import type { UnitFamily } from '../unit-family.ts';
-import { isUnitActive, type UnitProperties } from '../unit-properties.ts';
+import { isUnitActive, type UnitProperties, unitTimeSpanMs } from '../unit-properties.ts';
 import { runStartMs } from './intervals.ts';
 import { hasCalendar, jobOf, type JobOutcome, jobOutcome, type TimerLedger } from './jobs.ts';
 
@@ -47,7 +47,7 @@ export async function restoreTimer(
   if (ledger === undefined || isUnitActive(unit)) return ok(undefined);
   await adoptTimer(tools, unit);
   const last = ledger.read(Id) ?? { stampMs: wallClockNow(), outcome: 'none' };
-  const earliestMs = tools.units.dropIns.addsStamp(Id) ? wallClockNow() - CATCH_UP_MS : 0;
+  const earliestMs = tools.units.dropIns.addsStamp(Id) ? wallClockNow() - catchUpMs(unit) : 0;
   const stampMs = Math.max(last.stampMs, earliestMs);
   ledger.write(Id, { stampMs, outcome: last.outcome === 'running' ? 'interrupted' : last.outcome });
   if (!hasCalendar(unit)) return ok(undefined);
@@ -61,6 +61,13 @@ export async function restoreTimer(
   }
   watchStamps(tools);
   return ok(undefined);
+}
+
+/** A run that is still within its random delay has not been missed. */
+export function catchUpMs({
+  RandomizedDelayUSec,
+}: Pick<UnitProperties, 'RandomizedDelayUSec'>): number {
+  return CATCH_UP_MS + (RandomizedDelayUSec === '0' ? 0 : unitTimeSpanMs(RandomizedDelayUSec));
 }
 
 /** Records the state of a timer that runs on this node. */

@@ -162,7 +162,16 @@ async function mountFilesystem(
   // mount(8) falls back to read-only if the device is write-protected.
   if (mount.options.includes('ro') && !isMeantReadOnly(settings, type))
     return failed(`${device} could only be mounted read-only; make it writable, or set options=ro`);
+  if (mount.options.includes('seclabel')) await labelNewRoot(context, directory);
   return checkStartedFilesystem(context, settings);
+}
+
+/** The root of a new filesystem has no SELinux label, so a confined service could not use it. Any label is kept. */
+async function labelNewRoot(context: FilesystemContext, directory: string): Promise<void> {
+  const { stdout } = await context.run(['stat', '--format=%C', directory]);
+  if (!stdout.includes(':unlabeled_t')) return;
+  const labeled = await context.run(['restorecon', directory]);
+  if (labeled.code !== 0) context.log('warning', describeFailedCommand(labeled));
 }
 
 /**

@@ -17,7 +17,7 @@ export type FakeMounts = {
   readonly mount: (source: string, directory: string, options?: string, type?: string) => void;
 };
 
-export function fakeMounts(): FakeMounts {
+export function fakeMounts(mountOptions?: string): FakeMounts {
   const users: FakeMounts['users'] = new Map();
   const answers: FakeMounts['answers'] = new Map();
   const gone: FakeMounts['gone'] = new Set();
@@ -40,7 +40,7 @@ export function fakeMounts(): FakeMounts {
           return last;
         case 'mount':
           if (!words.includes('-t')) return {};
-          mount(mountedName(words.at(-2) ?? ''), last);
+          mount(mountedName(words.at(-2) ?? ''), last, mountOptions);
           return {};
         case 'umount':
           if (users.size > 0) return { code: 32, stderr: `umount: ${last}: target is busy.\n` };

@@ -187,6 +187,19 @@ void t.test('a deep monitor writes to the device and detects write failures', as
   t.match(await ask(readOnly, 'monitor', { options: 'ro', ...deep }), { code: 0 });
 });
 
+void t.test('with SELinux, only a filesystem without a label gets one', async (t) => {
+  for (const [options, type, expected] of [
+    ['rw,seclabel', 'unlabeled_t', true],
+    ['rw,seclabel', 'httpd_sys_content_t', false],
+    ['rw', 'unlabeled_t', false],
+  ] as const) {
+    const fake = fakeMounts(options);
+    fake.answers.set('stat', { stdout: `system_u:object_r:${type}:s0\n` });
+    t.match(await ask(fake, 'start'), { code: 0 });
+    t.equal(fake.host.commands.includes('restorecon /srv/data'), expected, `${options} ${type}`);
+  }
+});
+
 void t.test(
   'changed options are applied by remounting, and invalid parameters are reported',
   async (t) => {

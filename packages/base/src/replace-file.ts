@@ -78,7 +78,8 @@ function* replacement(path: string, content: Content, options: ReplaceOptions): 
     // A random name would make each occurrence of the same error look new.
     if (options.hasOtherWriters) cause.message = cause.message.split(temporary).join(path);
     // The error for a full disk names no file.
-    throw 'path' in cause ? cause : Object.assign(cause, { path });
+    if ('path' in cause) throw cause;
+    throw Object.assign(cause, { path, message: `${cause.message} '${path}'` });
   }
   if (!options.isVolatile) yield* directoryFlush(dirname(path));
 }

@@ -76,7 +76,7 @@ void t.test('the file is flushed before the rename, and the directory after it',
     () => {
       replaceFileSync(path, 'lost', { mode: 0o600 });
     },
-    { message: 'no space', path },
+    { message: `no space '${path}'`, path },
   );
   t.equal(fs.readFileSync(path, 'utf8'), 'new');
   t.end();

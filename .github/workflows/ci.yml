@@ -62,5 +62,10 @@ jobs:
       - name: Trust the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - run: .github/fetch-pacemaker-cases.sh "$HOLDFAST_PACEMAKER_CASES"
+      # Without micromamba, the tests with Ansible, Kubernetes and the newest PostgreSQL would be skipped.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: npm run setup:peers -- --nightly
       - run: npm run test:nightly -- --all --minutes 60 --shard ${{ matrix.shard }}/${{ strategy.job-total }}

@@ -154,6 +154,11 @@ void t.test(
       /Online: \[ one \]/,
       'the daemon renders the status itself',
     );
+    const isActive = (program: string, name: string): string =>
+      run('/bin/sh', ['-c', `${join(bundle, program)} resource is-active ${name}; echo $?`]);
+    t.equal(isActive('bin/crm-status', 'service'), '0\n', 'the daemon answers is-active itself');
+    t.equal(isActive('sbin/crm', 'service'), '0\n');
+    t.match(isActive('sbin/crm', 'other'), /^255$/m, 'the shell reports an unknown name');
     const inTerminal = (columns: number): string => {
       const typed = `stty cols ${columns} rows 24; ${join(bundle, 'sbin/crm')} status`;
       return run('/usr/bin/script', ['-qec', typed, '/dev/null']);

@@ -114,7 +114,7 @@ await import(${choice});
 }
 
 /**
- * Fast path for `crm status`: the daemon responds in less time than Node.js takes to start. Requests that the daemon
+ * Fast path for `crm status` and `crm resource is-active`: the daemon responds in less time than Node.js takes to start. Requests that the daemon
  * does not handle fall through to the full shell.
  */
 const ASK_DAEMON_FOR_STATUS = [
@@ -123,6 +123,9 @@ const ASK_DAEMON_FOR_STATUS = [
   '  size=; [ -t 1 ] && { size=$(stty size <&3 2>/dev/null); } 3<&1',
   '  size=${size#0 0} # A serial console does not tell it.',
   '  "$root/bin/crm-status" "$@" ${size:+--columns=${size#* }} 2>/dev/null && exit',
+  `elif [ "$1 $2" = 'resource is-active' ] && [ -z "$HOLDFAST_SOCKET" ]; then`,
+  '  "$root/bin/crm-status" "$@" 2>/dev/null',
+  '  case $? in 0) exit 0 ;; 1) exit 1 ;; esac',
   'fi',
 ];
 

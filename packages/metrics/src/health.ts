@@ -4,7 +4,9 @@ import { type CrmStatus, liveDownServices } from '@holdfast/crm-status';
 import type { NodeServing } from '@holdfast/ipc';
 import {
   type ClusterResource,
+  clusterServices,
   everyResourcePart,
+  placedResourceOf,
   primitivesOf,
   resourceStatusTargetRole,
   topAncestorOf,
@@ -77,7 +79,16 @@ export function resourceHealth(
  * Returns whether the jobs of a service belong on this node, or undefined if there is no such resource. A member that
  * was stopped on purpose does not count, and a job may ask while its own timer is starting or stopping.
  */
-export function isServiceActive(local: Local, id: string): boolean | undefined {
+export function isServiceActive(local: Local, name: string): boolean | undefined {
+  const service = clusterServices(local.found).find((each) => each.name === name);
+  // An ID takes precedence over a service of the same name.
+  return (
+    isResourceActive(local, name) ??
+    (service && isResourceActive(local, placedResourceOf(service).xmlId))
+  );
+}
+
+function isResourceActive(local: Local, id: string): boolean | undefined {
   const parts = primitivesNamed(local, id);
   if (parts.length === 0) return undefined;
   const enabled = parts.filter(

@@ -210,6 +210,7 @@ export { endStandbyCommand, UNPREPARED_ATTRIBUTE } from './unprepared.ts';
 export {
   type ClusterService,
   clusterServices,
+  placedResourceOf,
   serviceNameOf,
   isMonitoringAgent,
   serviceResourceIds,

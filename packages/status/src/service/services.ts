@@ -94,3 +94,9 @@ function isClone({ variant }: ClusterResource): boolean {
 function clonedId(top: ClusterResource): string {
   return ((isClone(top) ? top.children[0] : undefined) ?? top).xmlId;
 }
+
+/** Returns the resource that determines where a service is served. */
+export function placedResourceOf({ address, resources, main }: ClusterService): ClusterResource {
+  const group = resources.find((each) => address !== undefined && each === topAncestorOf(address));
+  return group ?? address ?? resources.find(({ isPromotable }) => isPromotable) ?? main;
+}

@@ -12,7 +12,6 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { defineShellCommand } from '../../core/level.ts';
-import { placedResourceId } from '../../core/cib/resource-names.ts';
 
 /** `ExecCondition=` takes every lower code for "no", so a mistake would silently skip the job on both nodes. */
 const EXIT_UNKNOWN = 255;
@@ -34,8 +33,7 @@ async function runIsActiveCommand(shell: CrmShell, name: string): Promise<ShellE
   const serving = await callDaemonFromShell(shell, 'node.serving', {});
   if (!serving.ok) return reportFault(shell, serving.fault);
   const found = readClusterFromXml(read.value.cib, shell.io.now());
-  const id = placedResourceId(read.value.cib, name);
-  const isActive = isServiceActive({ cluster: status.value, found, serving: serving.value }, id);
+  const isActive = isServiceActive({ cluster: status.value, found, serving: serving.value }, name);
   if (isActive === undefined)
     return reportShellError(
       shell,

@@ -7,7 +7,7 @@ import {
   findResourceElement,
 } from '@holdfast/crm-language';
 import { readClusterFromXml } from '@holdfast/crm-status';
-import { type ClusterService, clusterServices, topAncestorOf } from '@holdfast/status';
+import { type ClusterService, clusterServices, placedResourceOf } from '@holdfast/status';
 import { requireResource, primitivesIn } from './resource-edits.ts';
 
 /** Returns the ID of each resource that the names stand for once, in the given order. */
@@ -57,10 +57,7 @@ export function resolvePrimitives(
 /** Returns the resource that determines where a service is served. Any other name is returned unchanged. */
 export function placedResourceId(cib: XmlElement, name: string): string {
   const service = serviceNamed(cib, name);
-  if (service === undefined) return name;
-  const { address, resources, main } = service;
-  const group = resources.find((each) => address !== undefined && each === topAncestorOf(address));
-  return (group ?? address ?? resources.find(({ isPromotable }) => isPromotable) ?? main).xmlId;
+  return service === undefined ? name : placedResourceOf(service).xmlId;
 }
 
 /** Returns the service, unless its name is also the ID of a resource. */

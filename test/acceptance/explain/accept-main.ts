@@ -23,11 +23,11 @@ const KINDS = { '--row': { from: 1, to: SCENES.length }, '--write': 'flag' } as 
 
 const PAGE = new URL('../../../../docs/operate/transcripts.md', import.meta.url);
 
-const INTRODUCTION = `# Troubleshooting transcripts
+const INTRODUCTION = `# See five failures diagnosed
 
-These transcripts show the output of [\`crm status\` and \`crm explain\`](explain.md) for five failures, and the result of running the commands that they suggest.
+These transcripts show what [\`crm status\` and \`crm explain\`](explain.md) print for five failures, and the result of the commands that they suggest.
 
-\`npm run accept -- explain --write\` generates this page. It runs two real daemons in network namespaces with a [simulated PDU](../internals/lab.md), copies each fix from the preceding output, and fails unless the cluster recovers. In every scenario, \`web\` starts on hatwo and the token timeout is 1 s. Lines in parentheses describe events outside the terminal, \`…\` replaces the first part of the status, and paths omit each node's root directory.
+In each, the resource \`web\` starts on hatwo, a PDU fences the nodes, and the token timeout is 1 s. Lines in parentheses describe events outside the terminal, and \`…\` replaces the first part of the status.
 `;
 
 let running: PoweredPair | undefined;

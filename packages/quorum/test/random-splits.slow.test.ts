@@ -4,7 +4,7 @@ import { quorumView } from '@holdfast/quorum';
 import t from 'tap';
 import { cluster, type Rules, stateOf } from './support/cluster.ts';
 
-/** Seeds 19 and 1500 once produced two quorate partitions, with last_man_standing and returning nodes. */
+/** Seeds 19 and 1500 check that returning nodes cannot make two partitions quorate with last_man_standing. */
 const SEEDS =
   process.env['SEED'] === undefined
     ? [...range(1, Number(process.env['SEEDS'] ?? 300)), 1500]

@@ -9,7 +9,7 @@ function timedRows(page: string) {
     .filter((line) => /^\|.*\d s\b/.test(line))
     .map((line) => {
       const [, name = '', ...cells] = line.split('|').map((cell) => cell.trim());
-      return { name, times: cells.map((cell) => /[\d.]+ s\b/.exec(cell)?.[0]), cells };
+      return { name, times: cells.map((cell) => /[\d.]+ s\b/.exec(cell)?.[0]) };
     });
 }
 
@@ -17,16 +17,13 @@ void t.test('the README quotes the measured figures', (t) => {
   const quoted = timedRows('README.md');
   const measured = timedRows('docs/reference/benchmarks.md');
   t.ok(quoted.length > 0);
-  for (const { name, times, cells } of quoted) {
+  for (const { name, times } of quoted) {
     const [oneServer, holdfast, rival] = times;
     const row = measured.find((each) => each.name === name)?.times ?? [];
     t.equal(holdfast, row[0], name);
     if (oneServer !== undefined) t.equal(oneServer, row[1], name);
-    // Pacemaker's figures are in another table.
-    const rivals = cells[2]?.includes('Pacemaker')
-      ? measured.filter((each) => each.name.includes('primary')).flatMap((each) => each.times)
-      : row.slice(1);
-    t.ok(rival !== undefined && rivals.includes(rival), name);
+    // Only the same row has figures from the same run.
+    t.ok(rival !== undefined && row.slice(1).includes(rival), name);
   }
   t.end();
 });

@@ -11,7 +11,7 @@ import { connect } from '@holdfast/ipc';
 import type { PduEvent } from '@holdfast/lab';
 
 export const [PROTECTED, UNPROTECTED] = PAIR;
-/** Longer than a fencing operation plus 4 s, as docs/operate/fencing.md requires. */
+/** Longer than a fencing operation plus 4 s, as docs/operate/fast-failover.md requires. */
 export const DELAY_MS = 8000;
 export const RELAY_MS = 1000;
 export const WAIT = { timeoutMs: 120_000, intervalMs: 100 };

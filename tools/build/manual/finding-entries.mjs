@@ -109,7 +109,7 @@ const ENTRIES = [
   ],
   [
     'delays',
-    'operate/fencing.md#choosing-a-fencing-delay',
+    'operate/fast-failover.md#choosing-a-fencing-delay',
     ['fence-race', 'fence-delay-short', 'fence-delay-long', 'fence-delay-tight'],
   ],
   ['supplies', 'operate/fencing.md#two-power-supplies', ['partial-fencing-level']],

@@ -21,7 +21,7 @@ export const SHELL_LEVELS: Readonly<Record<string, ShellLevelEntry>> = {
     load: async () => (await import('./cluster/level.ts')).clusterLevel,
   },
   setup: {
-    help: 'Sets up a replicated service or a PostgreSQL pair with one command.',
+    help: 'Sets up a service, a database, a virtual machine or Kubernetes.',
     load: async () => (await import('./setup/level.ts')).setupShellLevel,
   },
   postgres: {

@@ -17,7 +17,7 @@ import { withHostWarnings } from './host-warnings.ts';
 import { keepKnownResource, readKnownResource } from './known-resource.ts';
 import { VOLUME_PARAMETERS, type VolumeContext } from './parameters.ts';
 import { demoteCopy, promoteCopy } from './role.ts';
-import { withDeadline, withMonitorDeadline } from './wait.ts';
+import { withDeadline } from './wait.ts';
 import { describeRisks, unguardedWarning } from './warnings.ts';
 
 type Act = (context: VolumeContext, resource: DrbdResource) => Promise<Outcome> | Outcome;
@@ -52,8 +52,7 @@ export const agent = defineAgent({
       interval: '10s',
       role: 'Promoted',
       operations: [{ interval: '11s', role: 'Unpromoted' }],
-      run: (context) =>
-        withKnownResource(withMonitorDeadline(context), withHostWarnings(guardAndMonitor)),
+      run: (context) => withKnownResource(withDeadline(context), withHostWarnings(guardAndMonitor)),
     },
     // Each monitor reads the reloadable parameters again.
     'reload-agent': { timeout: '20s', run: () => success },

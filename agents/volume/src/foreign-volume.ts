@@ -2,7 +2,14 @@
  * Guards a resource that `ocf:linbit:drbd` manages. The daemon sends this notification before a start or a promotion,
  * and while the resource needs it. The roles and the promotion scores remain with the other agent.
  */
-import { failed, OCF, type Outcome, success, withWarnings } from '@holdfast/agent';
+import {
+  failed,
+  OCF,
+  type Outcome,
+  success,
+  withWarnings,
+  withClusterTimeLimit,
+} from '@holdfast/agent';
 import {
   type DrbdResource,
   type DrbdStatus,
@@ -14,7 +21,7 @@ import { readCopyStatus } from './drbdadm.ts';
 import { completeHandlers } from './failed-handlers.ts';
 import { guardResource } from './guard.ts';
 import type { VolumeContext } from './parameters.ts';
-import { pacer, readStatusAfter, withMonitorDeadline } from './wait.ts';
+import { pacer, readStatusAfter, withDeadline } from './wait.ts';
 import { unguardedWarning } from './warnings.ts';
 
 /** The cluster repeats a refused promotion at once, so the refusal waits for the peer. */
@@ -22,7 +29,7 @@ const CONNECT_MS = 10_000;
 
 /** Exits with `noPrivilege` only if the operation named in the meta-attribute `guard` must not run. */
 export async function guardForeignVolume(given: VolumeContext): Promise<Outcome> {
-  const context = withDrbdConf(withMonitorDeadline(given), given.meta['drbdconf']);
+  const context = withDrbdConf(withDeadline(withClusterTimeLimit(given)), given.meta['drbdconf']);
   const found = await readDrbdResources(context, context.parameters.drbd_resource);
   const [resource] = found.ok ? found.value : [];
   if (resource === undefined) return success;

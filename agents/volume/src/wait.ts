@@ -1,5 +1,5 @@
 /** Waits for DRBD to leave transient states, within the operation's timeout. */
-import { clusterAccess, operationBudgetMs } from '@holdfast/agent';
+import { operationBudgetMs } from '@holdfast/agent';
 import type { DrbdResource, DrbdStatus } from '@holdfast/drbd';
 import { readCopyStatus } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
@@ -7,7 +7,6 @@ import type { VolumeContext } from './parameters.ts';
 const DEFAULT_LIMIT_MS = 60_000;
 /** A timer can fire slightly before the monotonic clock has reached its time. */
 const TIMER_SLACK_MS = 100;
-const CLUSTER_COMMAND = /^(cibadmin|crm_|attrd_updater)/;
 const FIRST_PAUSE_MS = 10;
 const PAUSE_MS_MAX = 500;
 /**
@@ -77,18 +76,4 @@ export function withTimeLimit(context: VolumeContext, share: number): LimitedCon
 /** Keeps the time limits of an operation's steps from adding up to more than its timeout. */
 export function withDeadline(context: VolumeContext): VolumeContext {
   return { ...context, deadline: context.monotonicNow() + operationBudgetMs(context) };
-}
-
-/**
- * Like `withDeadline`, but also ends the calls to the cluster. A monitor survives a failed call, whereas its timeout
- * would restart the service. The daemon is busiest when the peer has just been lost.
- */
-export function withMonitorDeadline(context: VolumeContext): VolumeContext {
-  const timed = withDeadline(context);
-  const limited = withTimeLimit(timed, 1);
-  const run: VolumeContext['run'] = (command, options) =>
-    options?.timeoutMs === undefined && CLUSTER_COMMAND.test(command[0] ?? '')
-      ? limited.run(command)
-      : context.run(command, options);
-  return { ...timed, run, ...clusterAccess({ resource: context.resource, run }) };
 }

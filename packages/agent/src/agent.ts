@@ -10,6 +10,7 @@ import type { ParameterSpecs, ParametersOf } from './parameters.ts';
 import { describeValue, fieldOf } from './returned-values.ts';
 import { type TimedAgentContext, withMonotonicClock, type AgentContext } from './agent-context.ts';
 import { clusterAccess, type ClusterAccess } from './cluster-access.ts';
+import { withClusterTimeLimit } from './cluster-time-limit.ts';
 import { outcomeOfException, rejectingOwnLimits } from './unknown-state.ts';
 
 /** The argument of an action: validated and typed parameters, information from the cluster, and access to the host. */
@@ -158,13 +159,14 @@ async function perform<Specs extends ParameterSpecs>(
   try {
     const { resource } = asked;
     const facts = readOperationFacts(task, meta, asked.parameters['OCF_CHECK_LEVEL']);
-    const outcome = await action.run({
+    const context = {
       ...withMonotonicClock(world),
       ...(task === 'monitor' && { run: rejectingOwnLimits(world.run) }),
       ...facts,
       ...{ resource, task, parameters, meta },
       ...clusterAccess({ run: world.run, resource }),
-    });
+    };
+    const outcome = await action.run(task === 'monitor' ? withClusterTimeLimit(context) : context);
     if (typeof fieldOf(outcome, 'code') === 'number') return outcome;
     return failed(
       `${task} returned ${describeValue(outcome)}; an action must return success, promoted, notRunning() or failed(…)`,

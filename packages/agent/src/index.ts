@@ -47,6 +47,7 @@ export {
   type Need,
 } from '@holdfast/base';
 export { clusterAccess } from './cluster-access.ts';
+export { withClusterTimeLimit } from './cluster-time-limit.ts';
 export { hasNodeStartedAlone } from './node-attributes.ts';
 export {
   isFencingEnabled,

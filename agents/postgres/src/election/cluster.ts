@@ -7,7 +7,7 @@ import {
   postgresRoleAttribute,
   type PostgresView,
 } from './election.ts';
-import { cibQueryOptions, readPostgresRecord } from './record.ts';
+import { readPostgresRecord } from './record.ts';
 import { formatPostgresReport, parsePostgresReport, type PostgresReport } from './report.ts';
 import { formatWalLocation, parseWalLocation } from '@holdfast/base/postgres-wal';
 import type { PostgresWorld } from '../world.ts';
@@ -132,5 +132,5 @@ export function parsePostgresRole(text: string): PostgresRole | undefined {
 export function readPostgresNodes(
   world: PostgresWorld,
 ): Promise<ReadonlyMap<string, PostgresNodeState>> {
-  return readNodeStates(world, cibQueryOptions(world));
+  return readNodeStates(world);
 }

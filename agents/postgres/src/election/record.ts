@@ -6,7 +6,7 @@
  * allowed to be the primary in that version. A delayed write from a former primary therefore cannot mark its successor
  * as outdated.
  */
-import { describeFailedCommand, type RunOptions } from '@holdfast/agent';
+import { describeFailedCommand } from '@holdfast/agent';
 import { readXmlTags } from '@holdfast/agent/xml';
 import {
   isPromotablePostgresNode,
@@ -37,7 +37,7 @@ type CibNode = {
 };
 
 /** A monitor must finish even if a member does not store the change. */
-const CIB_TIMEOUT_MS = 8000;
+const CHANGE_TIMEOUT_MS = 8000;
 const ATTEMPTS = 10;
 /** The exit code of cibadmin if the configuration has changed in the meantime. */
 const OLD_VERSION = 103;
@@ -142,7 +142,7 @@ export async function changePostgresRecord(
     if (changes.length === 0) return;
     const patch = `<diff format="2">${formatVersions(version)}${changes.join('')}</diff>`;
     const command = ['cibadmin', '--patch', '--xml-text', patch];
-    const ran = await world.run(command, { timeoutMs: CIB_TIMEOUT_MS });
+    const ran = await world.run(command, { timeoutMs: CHANGE_TIMEOUT_MS });
     if (ran.code === 0) return;
     if (ran.code !== OLD_VERSION || attempt === ATTEMPTS)
       throw new Error(`cannot change the cluster's record: ${describeFailedCommand(ran)}`);
@@ -203,13 +203,8 @@ function parseNodes(xml: string): readonly CibNode[] {
   return nodes;
 }
 
-/** A monitor turns a slow query into a warning. Any other action would fail, so it waits until its own timeout. */
-export function cibQueryOptions({ isMonitor }: PostgresWorld): RunOptions {
-  return isMonitor === true ? { timeoutMs: CIB_TIMEOUT_MS } : {};
-}
-
 async function queryCib(world: PostgresWorld, words: readonly string[]): Promise<string> {
-  const ran = await world.run(['cibadmin', '--query', ...words], cibQueryOptions(world));
+  const ran = await world.run(['cibadmin', '--query', ...words]);
   if (ran.code !== 0) throw new Error(`cannot query the cluster: ${describeFailedCommand(ran)}`);
   return ran.stdout;
 }

@@ -37,14 +37,16 @@ export function mayBeLocal({
   return isLoopback || isAgentsOwn || isSubstitute || isGuestAgent(resource.agent);
 }
 
-export function isInMaintenance({ resource, nodes }: CheckedService): boolean {
+/** The maintenance of one node affects only that node's instance of a clone. */
+export function isInMaintenance({ resource, nodes }: CheckedService, self: ClusterNode): boolean {
+  if (nodes.includes(self) && self.isMaintenance) return true;
   return resource.isMaintenance || (nodes.length > 0 && nodes.every((node) => node.isMaintenance));
 }
 
 /** A check through the floating address says nothing about the service if the address or this node's link is down. */
 export function isCheckable(service: CheckedService, self: ClusterNode): boolean {
   const { nodes, address, isLoopback } = service;
-  if (nodes.length === 0 || isInMaintenance(service)) return false;
+  if (nodes.length === 0 || isInMaintenance(service, self)) return false;
   if (address === undefined || (isLoopback && nodes.includes(self))) return true;
   return address.active.length > 0 && isUsableClientLink(clientLinkState(address, self) ?? 'up');
 }

@@ -152,7 +152,8 @@ function followInstance(
 ): FastCheckEffect[] {
   const { hot, service } = watched;
   const start = passIdOf(service, self);
-  if (isInMaintenance(service) || !isInstanceRunning(hot.clone, self)) watched.series = undefined;
+  if (isInMaintenance(service, self) || !isInstanceRunning(hot.clone, self))
+    watched.series = undefined;
   else if (watched.series?.start !== start) {
     watched.series = {
       ...{ start, attempt: 0, timeoutMs: 0, decidedAt: now },

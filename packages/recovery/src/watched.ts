@@ -118,7 +118,8 @@ function followStarts(
 function mayStartUnseen(service: CheckedService, self: ClusterNode): boolean {
   const { resource, nodes } = service;
   return (
-    (topAncestorOf(resource).isPromotable && !nodes.includes(self)) || isInMaintenance(service)
+    (topAncestorOf(resource).isPromotable && !nodes.includes(self)) ||
+    isInMaintenance(service, self)
   );
 }
 

@@ -49,11 +49,17 @@ export function isOwnHost(host: string): boolean {
   return /^(localhost|127\.[\d.]+|::1|0\.0\.0\.0)$/.test(host);
 }
 
+/** Returns one instance of each primitive. An instance on a node in maintenance must not stand for the others. */
+function representatives(parts: readonly ClusterResource[]): readonly ClusterResource[] {
+  const ordered = [...parts, ...parts.filter(({ isMaintenance }) => !isMaintenance)];
+  return [...new Map(ordered.map((part) => [part.xmlId, part])).values()];
+}
+
 export function checkedServices(cluster: Cluster): readonly CheckedService[] {
   let tiedTo: ReturnType<typeof tiedResources> | undefined;
   return cluster.resources.flatMap((top) => {
     const parts = primitivesOf(top).filter(({ isRemoved }) => !isRemoved);
-    return [...new Map(parts.map((part) => [part.xmlId, part])).values()].flatMap((resource) => {
+    return representatives(parts).flatMap((resource) => {
       const configured = configuredTarget(resource);
       const target =
         configured === undefined

@@ -1,11 +1,17 @@
 /** The events that observers of a world can subscribe to. Checks and verdicts rely on these, never on log text. */
-import type { NodeId, NodeName, Note } from '@holdfast/base';
+import type { CheckAnswer, NodeId, NodeName, Note } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type { OperatorAnswer, OperatorRequest } from '@holdfast/controller';
 import type { Operation } from '@holdfast/executor';
 import type { FenceAgentRun } from '@holdfast/fencing';
 import type { NodeEffect, NodeMachine } from '@holdfast/node';
 import type { QuorumAsk } from '@holdfast/quorum';
+import type {
+  CheckSituation,
+  ClientLinkInput,
+  NetworkReport,
+  ServiceCheckRecord,
+} from '@holdfast/recovery';
 import type { RingMembership } from '@holdfast/totem';
 import type { TransitionGraph } from '@holdfast/transition';
 import type { LeaseEffect } from '@holdfast/watchdog';
@@ -52,6 +58,20 @@ type Details = {
   'service-stopped': OfResource;
   /** The node has decided to recover the service, because its check keeps failing. */
   'check-failed': OfResource;
+  /** The node is about to review its service checks. */
+  'checks-due': { readonly situation: CheckSituation };
+  'checks-reviewed': { readonly records: readonly ServiceCheckRecord[] };
+  /** An attempt of the ordinary check of a service on the same node has ended. */
+  'check-answered': OfResource & { readonly answer: CheckAnswer; readonly startedAt: number };
+  /** An attempt of a fast check has ended. */
+  'fast-check-answered': OfResource & { readonly answer: CheckAnswer; readonly isTimeout: boolean };
+  /** The node has decided to change the published result of a fast check. */
+  'fast-check-changed': { readonly name: string; readonly value: string | null };
+  /** The node has reviewed its client links. */
+  'links-reviewed': {
+    readonly situation: (ClientLinkInput & { kind: 'review' })['situation'];
+    readonly reports: readonly NetworkReport[];
+  };
   /** The node has lengthened the limit of a fast check. */
   'false-alarm': { readonly node: string };
   /** The node has decided to change an attribute about its client link. */

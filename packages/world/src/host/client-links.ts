@@ -114,8 +114,12 @@ export class ClientLinkDriver {
   }
 
   #step(input: ClientLinkInput): void {
-    for (const effect of stepClientLinks(this.#state, input, this.#daemon.machine.now()))
+    const { machine } = this.#daemon;
+    for (const effect of stepClientLinks(this.#state, input, machine.now())) {
       this.#perform(effect);
+      if (input.kind === 'review' && effect.kind === 'report')
+        machine.context.emit('links-reviewed', { ...input, ...effect, node: machine.name });
+    }
   }
 
   #perform(effect: ClientLinkEffect): void {

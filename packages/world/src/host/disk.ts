@@ -27,6 +27,8 @@ export class Disk {
   /** Unlike a full disk, a read-only one cannot delete files either. */
   isReadOnly = false;
   writeMsMax = WRITE_MS_MAX;
+  /** No new write completes before this time. */
+  hangsUntil = 0;
   ringSeq = 0;
   quorum: QuorumRecord | undefined;
   fences: string | undefined;
@@ -64,13 +66,20 @@ export class Disk {
     this.writeMsMax = WRITE_MS_MAX;
   }
 
+  /** Returns true if a write would succeed at once. */
+  isHealthy(): boolean {
+    const isPrompt = this.writeMsMax === WRITE_MS_MAX && this.hangsUntil <= this.#context.now();
+    return isPrompt && !this.isFull && !this.isReadOnly;
+  }
+
   /** Queues a write. Writes run sequentially, and `done` is called on completion, with the error if there is one. */
   submit(work: Work, done: (failure: string | undefined) => void): void {
     const { queue } = this.#context;
     const write = { work, failure: this.#failureOf(work) };
     this.#pending.push(write);
     this.#busyUntil =
-      Math.max(queue.now(), this.#busyUntil) + between(this.#random, 1, this.writeMsMax);
+      Math.max(queue.now(), this.#busyUntil, this.hangsUntil) +
+      between(this.#random, 1, this.writeMsMax);
     queue.at(this.#busyUntil, () => {
       if (this.#pending[0] !== write) return;
       this.#pending.shift();

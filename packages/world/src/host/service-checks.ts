@@ -65,6 +65,7 @@ export class ServiceCheckDriver {
     if (reading === undefined) return;
     const records = reader.peerEntries(reading, CHECK_REPORT) as readonly ServiceCheckRecord[];
     const situation = { ...reading, records, executor: node.executor, wallMs: machine.wallMs() };
+    machine.context.emit('checks-due', { node: machine.name, situation });
     const effects = stepServiceChecks(this.#state, { kind: 'review', situation }, machine.now());
     for (const effect of effects) this.#perform(effect);
     this.#stepFastChecks({ kind: 'review', situation });
@@ -79,6 +80,7 @@ export class ServiceCheckDriver {
           machine.context.emit('false-alarm', { node: machine.name });
         this.#perform(effect);
       } else if (effect.kind === 'attribute') {
+        machine.context.emit('fast-check-changed', { ...effect, node: machine.name });
         const update = { name: { exact: effect.name }, node: machine.name, value: effect.value };
         daemon.requestForAgent({ kind: 'update-attributes', update: { kind: 'set', ...update } });
       } else
@@ -88,6 +90,8 @@ export class ServiceCheckDriver {
           this.#query(place, effect.timeoutMs, 5, (answer, dueMs) => {
             const tookMs = machine.now() - startedAt;
             const { attempt } = effect;
+            const isTimeout = tookMs > effect.timeoutMs / 2;
+            machine.context.emit('fast-check-answered', { ...place, answer, isTimeout });
             this.#stepFastChecks({
               kind: 'answer',
               attempt,
@@ -108,6 +112,7 @@ export class ServiceCheckDriver {
         this.#check(effect);
         break;
       case 'report': {
+        machine.context.emit('checks-reviewed', { node: machine.name, records: effect.records });
         const value = JSON.stringify(effect.records);
         if (value === this.#parts.reader.reportOf(machine.name, CHECK_REPORT)) break;
         const update = {
@@ -139,10 +144,13 @@ export class ServiceCheckDriver {
   }: ServiceCheckEffect & { kind: 'check' }): void {
     const { services = [] } = this.#parts.reader.read() ?? {};
     const server = services.find((each) => each.resource.xmlId === resource)?.nodes[0];
-    const node = (target === client ? server : undefined)?.name ?? this.#daemon.machine.name;
+    const { machine } = this.#daemon;
+    const node = (target === client ? server : undefined)?.name ?? machine.name;
+    const startedAt = machine.context.now();
     this.#query({ node, resource }, timeoutMs, 200, (answer) => {
-      const now = this.#daemon.machine.now();
-      stepServiceChecks(this.#state, { kind: 'answer', attempt, answer }, now);
+      if (node === machine.name)
+        machine.context.emit('check-answered', { node, resource, answer, startedAt });
+      stepServiceChecks(this.#state, { kind: 'answer', attempt, answer }, machine.now());
       if (answer.result === 'failed') this.#review();
     });
   }

@@ -7,6 +7,8 @@ import { OCF } from '@holdfast/base';
 import { CLIENT_LINK_PREFIX, SEPARATION_PREFIX } from '@holdfast/status';
 import type { Host, PortFault, World } from '@holdfast/world';
 import { type ClusterDesign, LINKED_ADDRESS } from '../scenario/scenario.ts';
+import { watchGatewayVerdicts } from './gateway-verdicts.ts';
+import { Stopwatch } from './stopwatch.ts';
 
 type Condition = keyof typeof LOSS_MS | 'up';
 
@@ -30,6 +32,7 @@ export function watchClientLinks(world: World, { clientLinks }: ClusterDesign): 
   const network = world.clientNetwork;
   network.layout = clientLinks;
   if (clientLinks === undefined) return;
+  watchGatewayVerdicts(world);
   world.agentModels.set(LINKED_ADDRESS, (run) => {
     const lacksAddress =
       clientLinks.isGuest !== true && network.has(run.machine.name, 'no-address');
@@ -79,8 +82,7 @@ class PortChecker {
   readonly host: Host;
   readonly #world: World;
   readonly #peers: readonly Host[];
-  /** Since when each circumstance has held. */
-  readonly #since = new Map<string, number>();
+  readonly #stopwatch: Stopwatch;
   #condition: Condition = 'up';
   #changedAt = -Infinity;
   /** The times of the losses that certainly lengthen the hold. */
@@ -94,6 +96,7 @@ class PortChecker {
 
   constructor(world: World, host: Host) {
     this.#world = world;
+    this.#stopwatch = new Stopwatch(world);
     this.host = host;
     this.#peers = world.hosts.filter((each) => each !== host);
   }
@@ -105,15 +108,15 @@ class PortChecker {
     const condition = this.#condition;
     const isDown =
       condition !== 'up' && this.#world.now() - this.#changedAt > LOSS_MS[condition] + PUBLISH_MS;
-    const isCutOff = this.#heldMs('cut-off', this.#hasWitness()) > CUT_OFF_MS_MAX;
-    if (this.#heldMs('missed', (isDown || isCutOff) && state !== 'down') > PUBLISH_MS)
+    const isCutOff = this.#stopwatch.heldMs('cut-off', this.#hasWitness()) > CUT_OFF_MS_MAX;
+    if (this.#stopwatch.heldMs('missed', (isDown || isCutOff) && state !== 'down') > PUBLISH_MS)
       this.#report('missed-link-loss', `${state ?? 'nothing'}, although clients cannot reach it`);
-    const goodMs = this.#heldMs('flawless', this.#world.clientNetwork.isFlawless());
+    const goodMs = this.#stopwatch.heldMs('flawless', this.#world.clientNetwork.isFlawless());
     const isSeparated = attributeOf(this.host, SEPARATION_PREFIX) !== undefined;
     const isUnusable = state === 'down' || state === 'unsettled';
     const isStale = goodMs > ROUNDS_MS + HOLD_MS && (isSeparated || isUnusable);
     if (goodMs > ROUNDS_MS) this.#mayBeCutOff = false;
-    if (this.#heldMs('stale', isStale) > PUBLISH_MS)
+    if (this.#stopwatch.heldMs('stale', isStale) > PUBLISH_MS)
       this.#report('stale-link', `${state ?? 'a separation'} ${goodMs} ms after the last fault`);
   }
 
@@ -163,8 +166,8 @@ class PortChecker {
     const hasUsablePeer = this.#peers.some((peer) =>
       ['up', 'returned'].includes(attributeOf(peer, CLIENT_LINK_PREFIX) ?? ''),
     );
-    const aloneMs = this.#heldMs('no usable peer', !hasUsablePeer);
-    const accompaniedMs = this.#heldMs('usable peer', hasUsablePeer);
+    const aloneMs = this.#stopwatch.heldMs('no usable peer', !hasUsablePeer);
+    const accompaniedMs = this.#stopwatch.heldMs('usable peer', hasUsablePeer);
     if (condition === this.#condition) return;
     if (this.#condition === 'up') {
       this.#hasHadLoss = true;
@@ -181,7 +184,7 @@ class PortChecker {
     const now = this.#world.now();
     const isDark = hosts.every((each) => this.#has(each, 'blocked') && this.#canQuery(each));
     const isLagging = this.#peers.some((peer) => this.#rankOf(peer) > this.#rankOf(this.host));
-    if (this.#heldMs('dark', isDark) > ROUNDS_MS) {
+    if (this.#stopwatch.heldMs('dark', isDark) > ROUNDS_MS) {
       this.#isAfterOutage = true;
       this.#lag = undefined;
     }
@@ -213,14 +216,6 @@ class PortChecker {
 
   #rankOf({ name }: Host): number {
     return RANKS[this.#world.clientNetwork.gatewayResponse(name)];
-  }
-
-  /** Returns the time for which the circumstance has held without a break. */
-  #heldMs(circumstance: string, holds: boolean): number {
-    const now = this.#world.now();
-    if (!holds) this.#since.delete(circumstance);
-    else if (!this.#since.has(circumstance)) this.#since.set(circumstance, now);
-    return now - (this.#since.get(circumstance) ?? now);
   }
 
   #report(checker: string, text: string): void {

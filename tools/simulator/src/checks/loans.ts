@@ -15,6 +15,8 @@ import {
   type ResourceDesign,
   topIdOf,
 } from '../scenario/scenario.ts';
+import { watchFastChecks } from './fast-checks.ts';
+import { Stopwatch } from './stopwatch.ts';
 
 const POLL_MS = 50;
 const HEALING_MS = 1000;
@@ -35,6 +37,7 @@ export function watchLoans(world: World, { resources, clientNetwork }: ClusterDe
   const addresses = resources.find(({ hotStandby }) => hotStandby === 'address');
   const clone = resources.find(({ id }) => id === addresses?.after);
   if (addresses === undefined || clone === undefined) return;
+  watchFastChecks(world);
   world.loans.isOnRingNetwork = clientNetwork !== 'separate';
   world.loans.isServing = ({ services }) => services.get(clone.id)?.isHealthy === true;
   for (const id of primitivesOf(addresses)) {
@@ -47,8 +50,7 @@ class LoanChecker {
   readonly #world: World;
   readonly #service: Service;
   readonly #address: string;
-  /** Since when each condition has held. */
-  readonly #since = new Map<string, number>();
+  readonly #stopwatch: Stopwatch;
   /** True from a healing with a loan until something happens that may remove the address. */
   #mustBeHeld = false;
   #wasHealed = true;
@@ -58,6 +60,7 @@ class LoanChecker {
 
   constructor(world: World, service: Service, address: string) {
     this.#world = world;
+    this.#stopwatch = new Stopwatch(world);
     this.#service = service;
     this.#address = address;
     world.on('effect', ({ node, effect }) => {
@@ -207,7 +210,7 @@ class LoanChecker {
     if (isHealed && !this.#wasHealed) this.#mustBeHeld = holders > 1;
     this.#wasHealed = isHealed;
     if (!isHealed || this.#lasts('healed', isHealed, HEALING_MS)) this.#mustBeHeld = false;
-    if (!isHealed) this.#since.delete('healed');
+    if (!isHealed) this.#stopwatch.heldMs('healed', false);
     const isPowered = this.#world.hosts.every((host) => host.isPowered() && !host.isBooting());
     if (this.#mustBeHeld && isPowered && holders === 0)
       this.#world.report('no-holder', `no node has ${this.#address} after the healing`);
@@ -235,11 +238,7 @@ class LoanChecker {
   }
 
   #lasts(condition: string, holds: boolean, lengthMs: number): boolean {
-    const now = this.#world.now();
-    const since = holds ? (this.#since.get(condition) ?? now) : undefined;
-    if (since === undefined) this.#since.delete(condition);
-    else this.#since.set(condition, since);
-    return now - (since ?? now) >= lengthMs;
+    return this.#stopwatch.heldMs(condition, holds) >= lengthMs;
   }
 
   /** Reads the node's own configuration, without the code that the daemon uses for this decision. */

@@ -4,6 +4,7 @@ import type { Host, World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
 import { type ClusterDesign, hasArbitrator, waitsForAll } from '../scenario/scenario.ts';
 import { quorateMembers } from './quorum.ts';
+import { watchResumptions } from './resumptions.ts';
 
 /** Returns true if the node may act without having seen its peer, provided that `watchResuming` has no objection. */
 export function mayResume({ daemon }: Host, cluster: ClusterDesign): boolean {
@@ -21,6 +22,7 @@ function defaultResumePolicy(cluster: ClusterDesign): string {
 /** Reports `stale-resume` if a node has quorum alone although its peer has gone on without it since they last met. */
 export function watchResuming(world: World, cluster: ClusterDesign, waivers: Waivers): void {
   if (cluster.nodes !== 2 || !waitsForAll(cluster)) return;
+  watchResumptions(world, cluster, waivers);
   const stale = new Set<Host>();
   world.on('stepped', ({ node, machine: { controller } }) => {
     const { view } = controller;

@@ -178,11 +178,30 @@ class CountChecker {
       !members.some(({ info }) => info.isQuorate) &&
       !mayResume(this.#world.host(machine.name), this.#cluster);
     if (isWaiting) return 'has quorum before all nodes have been present';
-    if (config.twoNode || this.#hasMajority(quorum)) return undefined;
+    if (config.twoNode) return undefined;
+    if (this.#needsNewcomers(quorum)) return 'owes its quorum to returning nodes';
+    return this.#hasMajority(quorum) ? undefined : this.#whyNotWinner(quorum);
+  }
+
+  #whyNotWinner(quorum: Quorum): string | undefined {
+    const { members, expectedVotes } = quorum;
     if (!('auto_tie_breaker' in this.#cluster.quorum)) return 'has quorum without a majority';
     const oddVote = this.#cluster.votes === undefined ? 1 : 0;
     if (2 * this.#present(quorum) + oddVote < expectedVotes) return 'wins a tie with too few votes';
+    if (members.some(({ info }) => info.epoch === undefined)) return 'wins a tie with a new member';
     return this.#hasTieBreaker(quorum) === false ? 'wins a tie without the tie-breaker' : undefined;
+  }
+
+  /** After the expected votes have been lowered, only the members of the latest quorate ring can pass its quorum on. */
+  #needsNewcomers(quorum: Quorum): boolean {
+    const quorate = quorum.members.filter(({ info }) => info.isQuorate);
+    const expected = Math.max(0, ...quorate.map(({ info }) => info.expectedVotes));
+    const all = votesOf(this.#cluster);
+    if (expected === 0 || expected >= all || this.#present(quorum) >= all) return false;
+    const latest = Math.max(...quorum.members.map(({ info }) => info.epoch?.ringSeq ?? 0));
+    const stayed = quorate.filter(({ info }) => info.epoch?.ringSeq === latest).map(({ id }) => id);
+    const tieVotes = 'auto_tie_breaker' in this.#cluster.quorum ? 2 : 0;
+    return 2 * votesOf(this.#cluster, stayed) + tieVotes <= expected;
   }
 
   #whyQuorate(quorum: Quorum): string | undefined {

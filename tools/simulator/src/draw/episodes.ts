@@ -66,22 +66,24 @@ function drawSequels(drawing: Drawing, topic: Topic, fromMs: number, focus: stri
 function drawEpisode(drawing: Drawing, topic: Topic, fromMs: number): [Step[], number] {
   const { random, cluster } = drawing;
   const focus = pick(random, nodeNames(cluster));
-  const causeMs = fromMs + LEAD_MS;
+  const causeMs = fromMs + (topic.leadMs ?? LEAD_MS);
   const conditions = random.chance(5, 6)
     ? drawChoice(drawing, topic.conditions, fromMs, focus)
     : [];
   const steps = [
     ...drawChoice(drawing, topic.causes, causeMs, focus),
-    ...drawSequels(drawing, topic, causeMs, focus),
+    ...drawSequels(drawing, topic, causeMs, topic.sequelNode ?? focus),
   ];
   const quietMs = Math.max(...steps.map(({ atMs }) => atMs)) + between(random, 3000, 8000);
-  const endMs = quietMs + REACTION_MS;
+  const endMs = quietMs + REACTION_MS + (topic.leadMs ?? 0);
   const until = (step: Step, untilMs: number): Step => ({ ...step, forMs: untilMs - step.atMs });
   const isLasting = (step: Step): boolean =>
     step.forMs !== undefined && stepKind(step.kind).isBrief !== true && random.chance(2, 3);
   return [
     [
-      ...conditions.map((step) => until(step, random.chance(2, 3) ? quietMs : endMs)),
+      ...conditions.map((step) =>
+        until(step, random.chance(topic.leadMs === undefined ? 2 : 0, 3) ? quietMs : endMs),
+      ),
       ...steps.map((step) => (isLasting(step) ? until(step, endMs) : step)),
       ...(steps.some(({ kind }) => kind === 'memberships')
         ? [{ atMs: endMs, kind: 'memberships', groups: [nodeNames(cluster)] }]

@@ -109,8 +109,12 @@ const FEATURES = {
   'hot-standby': { oneIn: 5, draw: hotStandby },
   'client-links': { oneIn: 8, draw: clientLinks },
   'service-check': {
-    oneIn: 5,
-    draw: (_, { resources }) => ({
+    oneIn: 4,
+    draw: (random, { resources, resourceDefaults }) => ({
+      resourceDefaults: {
+        ...resourceDefaults,
+        ...(random.chance(3, 4) && { 'service-check-timeout': `${between(random, 5, 8)}s` }),
+      },
       resources: resources.map((each, index) => ({
         ...each,
         ...(index === 0 && each.kind === 'service' && { isChecked: true }),

@@ -68,7 +68,7 @@ const WORK_CONDITIONS = [
 ];
 
 /** The faults of the state directory, to which both sides write when a node rejoins. */
-const STATE_DISK_FAULTS = ['disk-read-only', 'disk-full', 'disk-slow'];
+const STATE_DISK_FAULTS = ['disk-read-only', 'disk-full', 'disk-slow', 'disk-hangs'];
 
 export type StepChoice = {
   readonly isAllowed: (kind: string) => boolean;

@@ -35,7 +35,8 @@ export type Style = {
 
 const HOT_STANDBY = {
   features: { 'hot-standby': true },
-  stresses: /^(break-check|freeze|isolate|unplug|standby|ban|maintenance|unmanage|stop-resource)$/,
+  stresses:
+    /^(break-check|break-instance|freeze|isolate|unplug|standby|ban|maintenance|unmanage|stop-resource)$/,
 } as const;
 
 const CLIENT_LINKS = {

@@ -29,7 +29,31 @@ export type Topic = {
   readonly moments: readonly Moment[];
   /** If set, an episode has one sequel, which follows its moment within this time. */
   readonly raceMs?: number;
+  /** If set, the cluster has this long to adapt to a condition, which then lasts for the whole, longer episode. */
+  readonly leadMs?: number;
+  /** The node that the sequels prefer. The default is the node that the cause prefers. */
+  readonly sequelNode?: string;
 };
+
+/** The survivor of a pair fails too, and a node decides from its records whether it may resume. */
+function resumingTopic(isArbitrated: boolean): Topic {
+  return {
+    share: 2,
+    suits: (cluster) =>
+      cluster.properties['resume-policy'] === 'safe' &&
+      waitsForAll(cluster) &&
+      hasArbitrator(cluster) === isArbitrated,
+    conditions: ['unplug', 'stop-daemon', 'node-maintenance', 'disk-slow', ['device', 'silent']],
+    causes: ['unplug', 'stop-daemon', 'split', 'split', 'blackout'],
+    sequels: [
+      ...['panic', 'panic', 'unplug', 'restart-daemon', 'restart-daemon', 'swap-power', 'write'],
+      ...['disk-slow', 'disk-hangs', 'disk-read-only', 'cut-from-arbitrator'],
+    ],
+    moments: ['view-change', 'view-agreed', 'fence', 'fence-confirmed', 'flush', 'start'],
+    leadMs: 8000,
+    sequelNode: '@dc',
+  };
+}
 
 export const TOPICS: Readonly<Record<string, Topic>> = {
   /** A daemon stops while the cluster does not manage its resources. */
@@ -87,6 +111,45 @@ export const TOPICS: Readonly<Record<string, Topic>> = {
     sequels: ['standby', 'client-unplug', 'client-lose-address', 'unmanage'],
     moments: ['start', 'view-agreed'],
   },
+  /** A node starts or moves a resource while its port reaches nothing, although it has a carrier. */
+  'cut-off-ports': {
+    share: 1,
+    suits: ({ nodes, clientLinks }) => nodes <= 3 && (clientLinks?.gateway ?? 'none') !== 'none',
+    conditions: ['client-wrong-vlan'],
+    causes: ['panic', 'restart-daemon', 'client-isolate-ports', 'client-wrong-vlan'],
+    sequels: ['client-isolate-ports', 'client-gateway-down', 'stop-daemon', 'move', 'write'],
+    moments: ['view-agreed', 'start'],
+  },
+  /** A service fails its check while nodes are absent, or an administrator is at work. */
+  'failing-checks': {
+    share: 3,
+    suits: ({ nodes, resources }) => nodes <= 3 && resources[0]?.isChecked === true,
+    conditions: [
+      'stop-daemon',
+      'stop-daemon',
+      'unplug',
+      'standby',
+      'break-check',
+      'cleanup',
+      ['device', 'silent'],
+    ],
+    leadMs: 15_000,
+    causes: ['break-instance'],
+    sequels: [
+      'break-check',
+      'break-instance',
+      'cleanup',
+      'cleanup',
+      'node-maintenance',
+      'unmanage',
+      'maintenance',
+      'stop-daemon',
+      'crash-daemon',
+    ],
+    moments: ['decision', 'start'],
+  },
+  resuming: resumingTopic(false),
+  'arbitrated-resuming': resumingTopic(true),
   /** A node of a pair starts without its peer, which may have newer data. */
   'stale-starts': {
     share: 2,

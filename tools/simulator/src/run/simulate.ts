@@ -25,6 +25,7 @@ import { watchPowerOns } from '../checks/power-on.ts';
 import { watchQuorum } from '../checks/quorum.ts';
 import { watchConfirmations, watchRecovery } from '../checks/recovery.ts';
 import { watchResumeRecords } from '../checks/resume-records.ts';
+import { watchServiceChecks } from '../checks/service-checks.ts';
 import { watchBlindSbd, watchUnfenceableNodes } from '../checks/sbd.ts';
 import { watchMerges, watchPairTerms, watchTerms } from '../checks/terms.ts';
 import { checkTicketService, watchTickets } from '../checks/tickets.ts';
@@ -316,5 +317,6 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchLeases(world);
   watchLoans(world, cluster);
   watchClientLinks(world, cluster);
+  watchServiceChecks(world);
   if (cluster.isUnattended === true || cluster.isYieldingChecked === true) watchDualFencing(world);
 }

@@ -39,7 +39,14 @@ function sharedFault(kind: PortFault): StepKind {
 export const CLIENT_FAULTS: StepKinds = {
   'client-unplug': portFault('no-carrier'),
   'client-lose-address': portFault('no-address'),
-  'client-wrong-vlan': { ...portFault('wrong-vlan'), weight: 16 },
+  'client-wrong-vlan': {
+    ...portFault('wrong-vlan'),
+    weight: 24,
+    // The gateway decides only after about 15 s.
+    draw: ({ random }) => ({
+      forMs: drawFrom(random, [1500, 14_000], [14_000, 30_000], [25_000, 45_000]),
+    }),
+  },
   'client-no-queries': { ...portFault('no-queries'), weight: 2 },
   'client-dhcp-down': sharedFault('no-address'),
   'client-switch-off': sharedFault('no-carrier'),

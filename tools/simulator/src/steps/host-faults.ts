@@ -168,6 +168,15 @@ export const HOST_FAULTS: StepKinds = {
       });
     },
   },
+  'disk-hangs': {
+    weight: 4,
+    threatens: [...IN_WRITE, 'view-change'],
+    draw: drawLongDuration,
+    apply: ({ world, host, step: { forMs = 0 } }) => {
+      host.log(`the disk hangs for ${forMs} ms`);
+      host.disk.hangsUntil = Math.max(host.disk.hangsUntil, world.now() + forMs);
+    },
+  },
   'crash-service': {
     weight: 6,
     causes: AFTER_MOVE,

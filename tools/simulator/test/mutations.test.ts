@@ -28,6 +28,7 @@ const AREAS = [
   'scheduler',
   'store',
   'tickets',
+  'training-recovery',
   'transition',
   'views',
   'volumes',

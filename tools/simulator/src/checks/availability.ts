@@ -63,6 +63,8 @@ function costOfNodeFailure(
   node: string,
   others: readonly string[],
 ): Episode['affordable'] {
+  // `2nodelms` may prefer the failed node while that is still connected (T7.44), and the survivor then resets itself.
+  if (cluster.arbitrator === '2nodelms' && cluster.watchdogMs !== undefined) return undefined;
   return cluster.votes === undefined || isMajority(cluster, others) ? [[node]] : undefined;
 }
 

@@ -43,9 +43,13 @@ export function watchClientLinks(world: World, { clientLinks }: ClusterDesign): 
       });
   });
   let checkers: readonly PortChecker[] = [];
+  let flawedAt = -Infinity;
   const update = (): void => {
+    if (!network.isFlawless()) flawedAt = world.now();
+    // A round of requests that began during a fault may still lead to a verdict.
+    const isQuiet = world.now() - flawedAt > PUBLISH_MS;
     if (!world.hosts.every((host) => isInFullView(world, host))) checkers = [];
-    else if (checkers.length === 0 && world.hosts.every(isUp) && network.isFlawless())
+    else if (checkers.length === 0 && world.hosts.every(isUp) && isQuiet)
       checkers = world.hosts.map((host) => new PortChecker(world, host));
     for (const each of checkers) each.update();
   };

@@ -53,7 +53,7 @@ export const STYLES: Readonly<Record<string, Style>> = {
     hasAnyLength: true,
     draw: (random, limits) => drawSwarm(random, limits, { isExplainable: true }),
   },
-  'hot-standby': { share: 4, draw: (random, limits) => drawSwarm(random, limits, HOT_STANDBY) },
+  'hot-standby': { share: 3, draw: (random, limits) => drawSwarm(random, limits, HOT_STANDBY) },
   'client-links': { share: 4, draw: (random, limits) => drawSwarm(random, limits, CLIENT_LINKS) },
   overrides: {
     share: 3,

@@ -188,6 +188,7 @@ function drawKinds(
       isAllowed,
     ),
     ...(isAdministration ? ['stop-daemon'] : []),
+    ...drawSubset(drawing, OPERATOR_ACTIONS, 1, (name) => name === 'upgrade' && isAllowed(name)),
     ...drawSubset(drawing, STEP_KINDS, 5, (name) => stresses?.test(name) === true),
   ];
 }

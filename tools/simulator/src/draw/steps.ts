@@ -68,7 +68,7 @@ const WORK_CONDITIONS = [
 ];
 
 /** The faults of the state directory, to which both sides write when a node rejoins. */
-const STATE_DISK_FAULTS = ['disk-read-only', 'disk-full', 'disk-slow'];
+const STATE_DISK_FAULTS = ['disk-read-only', 'disk-full', 'disk-slow', 'disk-hangs'];
 
 export type StepChoice = {
   readonly isAllowed: (kind: string) => boolean;
@@ -188,6 +188,7 @@ function drawKinds(
       isAllowed,
     ),
     ...(isAdministration ? ['stop-daemon'] : []),
+    ...drawSubset(drawing, OPERATOR_ACTIONS, 1, (name) => name === 'upgrade' && isAllowed(name)),
     ...drawSubset(drawing, STEP_KINDS, 5, (name) => stresses?.test(name) === true),
   ];
 }

@@ -35,7 +35,8 @@ export type Style = {
 
 const HOT_STANDBY = {
   features: { 'hot-standby': true },
-  stresses: /^(break-check|freeze|isolate|unplug|standby|ban|maintenance|unmanage|stop-resource)$/,
+  stresses:
+    /^(break-check|break-instance|freeze|isolate|unplug|standby|ban|maintenance|unmanage|stop-resource)$/,
 } as const;
 
 const CLIENT_LINKS = {
@@ -52,7 +53,7 @@ export const STYLES: Readonly<Record<string, Style>> = {
     hasAnyLength: true,
     draw: (random, limits) => drawSwarm(random, limits, { isExplainable: true }),
   },
-  'hot-standby': { share: 4, draw: (random, limits) => drawSwarm(random, limits, HOT_STANDBY) },
+  'hot-standby': { share: 3, draw: (random, limits) => drawSwarm(random, limits, HOT_STANDBY) },
   'client-links': { share: 4, draw: (random, limits) => drawSwarm(random, limits, CLIENT_LINKS) },
   overrides: {
     share: 3,

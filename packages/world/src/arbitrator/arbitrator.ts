@@ -71,6 +71,8 @@ export class Arbitrator {
   readonly enrolled = new Set<string>();
   /** Damages the next message on a connection of the node, in one direction. */
   readonly damage = new Map<string, { readonly to: Direction; readonly change: Change }>();
+  /** The longest write to the disk, if the disk is slow. */
+  storeMsMax: number | undefined;
   readonly #context: Context;
   readonly #hardware: Hardware;
   readonly #network: Network;
@@ -264,7 +266,7 @@ export class Arbitrator {
 
   #store(state: QnetdState, version: number): void {
     const { clusters } = qnetdRecords(state);
-    this.#context.queue.after(between(this.#random, 1, 30), () => {
+    this.#context.queue.after(between(this.#random, 1, this.storeMsMax ?? 30), () => {
       if (state !== this.#state || version <= state.storedVersion) return;
       this.#records = clusters;
       this.#step({ kind: 'stored', version });

@@ -4,7 +4,7 @@ import type { Cib } from '@holdfast/cib';
 import type { OperatorAnswer, OperatorRequest } from '@holdfast/controller';
 import type { Operation } from '@holdfast/executor';
 import type { FenceAgentRun } from '@holdfast/fencing';
-import type { NodeEffect, NodeMachine } from '@holdfast/node';
+import type { NodeEffect, NodeInput, NodeMachine } from '@holdfast/node';
 import type { QuorumAsk } from '@holdfast/quorum';
 import type { RingMembership } from '@holdfast/totem';
 import type { TransitionGraph } from '@holdfast/transition';
@@ -36,7 +36,7 @@ type Details = {
   'daemon-started': unknown;
   'daemon-ended': { readonly how: DaemonEnd };
   /** The node's state machine has processed an input. */
-  stepped: { readonly machine: NodeMachine };
+  stepped: { readonly machine: NodeMachine; readonly input: NodeInput };
   /** The daemon is about to perform an effect. */
   effect: { readonly effect: NodeEffect };
   note: { readonly note: Note };

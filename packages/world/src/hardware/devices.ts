@@ -86,6 +86,8 @@ export class FenceDevices {
   readonly failingResources = new Set<string>();
   /** The nodes that draw too little for a meter, which then shows 0 W. */
   readonly idleNodes = new Set<string>();
+  /** The PDUs and BMCs that report every plug as off to power queries, but not to the fencer. */
+  readonly misleading = new Set<string>();
   readonly #context: Context;
   readonly #hardware: Hardware;
   readonly #network: Network;
@@ -117,6 +119,7 @@ export class FenceDevices {
 
   heal(): void {
     this.failingResources.clear();
+    this.misleading.clear();
     for (const controller of this.#controllers.values())
       Object.assign(controller, { behavior: GOOD, misreportsUntil: 0 });
   }
@@ -211,12 +214,13 @@ export class FenceDevices {
 
   #status(run: FenceAgentRun): DeviceReply {
     const plugs = this.#plugsUsedBy(run);
+    const isQuery = run.isPowerQuery === true;
     const isOn = plugs.some(
       ({ switches, controller }) =>
         this.#hardware.isSwitchedOn(switches) &&
+        !(isQuery && this.misleading.has(controller)) &&
         this.#context.now() >= this.#controller(controller).misreportsUntil,
     );
-    const isQuery = run.isPowerQuery === true;
     for (const node of isOn || isQuery ? [] : this.victimsOf(run))
       if (!this.#hardware.isWorking(node))
         this.#context.emit('confirmed-off', { node: nodeName(node), at: this.#context.now() });

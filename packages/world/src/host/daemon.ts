@@ -188,7 +188,7 @@ export class Daemon {
     const { context, name: node } = this.machine;
     const effects = stepNode(this.node, input, this.machine.now());
     checkNodeInvariants(this.node);
-    context.emit('stepped', { node, machine: this.node });
+    context.emit('stepped', { node, machine: this.node, input });
     for (const effect of effects) {
       if (!this.isAlive) return;
       context.emit('effect', { node, effect });

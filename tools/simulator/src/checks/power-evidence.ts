@@ -33,7 +33,7 @@ export function watchPowerEvidence(world: World, cluster: ClusterDesign): void {
     const wasIdle = world.now() - (idleAt.get(peer.name) ?? -Infinity) < EVIDENCE_AGE_MS_MAX;
     if (!isDrilled)
       world.report('false-evidence', `${node} excludes ${peer.name} without a previous drill`);
-    if (!wasIdle && hasSteadyPower(world, peer))
+    if (!wasIdle && cluster.hasWrongReports !== true && hasSteadyPower(world, peer))
       world.report('false-evidence', `${node} excludes ${peer.name}, which has not lost power`);
   });
   world.on('stepped', ({ machine }) => {

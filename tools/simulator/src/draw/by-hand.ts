@@ -4,7 +4,7 @@ import { pick } from '@holdfast/world';
 import { type ClusterDesign, type FenceDelay, NODE_NAMES } from '../scenario/scenario.ts';
 
 /** The head start that the cluster gives a node that the configuration does not protect. */
-const HEAD_START_MS = 15_000;
+export const HEAD_START_MS = 15_000;
 
 /**
  * Replaces a third of the delays with a mistake, and with the delay that the cluster must then apply. Devices that

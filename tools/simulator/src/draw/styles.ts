@@ -17,6 +17,8 @@ import {
 import { drawLeaseExpiries } from './leases.ts';
 import { drawPostgres, drawVolume } from './replicated-data.ts';
 import { drawShortDelays } from './short-delays.ts';
+import { drawPowerReports } from './power-reports.ts';
+import { drawTenants } from './tenants.ts';
 import { drawTechnician } from './technician.ts';
 import { drawTicketMerges } from './tickets.ts';
 import { TOPICS } from './topics.ts';
@@ -74,6 +76,8 @@ export const STYLES: Readonly<Record<string, Style>> = {
   'lease-expiry': { share: 1, draw: (random, { nodes }) => drawLeaseExpiries(random, nodes) },
   'single-failures': { share: 2, draw: drawFailures },
   'arbitrator-outages': { share: 2, draw: drawArbitratorOutages },
+  tenants: { share: 1, draw: drawTenants },
+  'power-reports': { share: 2, draw: drawPowerReports },
   splits: { share: 1, draw: (random, limits) => drawSplits(random, limits, 3) },
   unattended: { share: 5, draw: (random, limits) => drawUnattended(random, limits, undefined) },
   hangs: { share: 2, draw: (random, limits) => drawHangs(random, limits, 4) },

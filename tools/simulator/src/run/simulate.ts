@@ -21,6 +21,7 @@ import { watchLeases } from '../checks/leases.ts';
 import { watchLoans } from '../checks/loans.ts';
 import { checkColocations, watchOperations, watchOrder } from '../checks/operations.ts';
 import { watchPowerEvidence } from '../checks/power-evidence.ts';
+import { watchFencingRules } from '../checks/fencing-rules/rules.ts';
 import { watchPowerOns } from '../checks/power-on.ts';
 import { watchQuorum } from '../checks/quorum.ts';
 import { watchConfirmations, watchRecovery } from '../checks/recovery.ts';
@@ -313,6 +314,7 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchDeviceCalls(world, cluster);
   watchPowerEvidence(world, cluster);
   watchPowerOns(world, cluster);
+  watchFencingRules(world, cluster);
   watchLeases(world);
   watchLoans(world, cluster);
   watchClientLinks(world, cluster);

@@ -124,6 +124,7 @@ const CLUSTER = object(
       isUnattended: FLAG,
       fenceAgents: { enum: FENCE_AGENT_KINDS },
       isDrilled: FLAG,
+      hasWrongReports: FLAG,
       rehearsedRelayMs: TIME,
       rehearsedHoldUpMs: TIME,
       hasNeighborProbes: FLAG,

@@ -142,6 +142,8 @@ export type ClusterDesign = {
   readonly isYieldingChecked?: boolean;
   /** Whether a drill has verified every fencing level, so that a power loss ends the membership timeouts. */
   readonly isDrilled?: boolean;
+  /** Whether the devices may report a running node as off. */
+  readonly hasWrongReports?: boolean;
   /** If set, both nodes are drilled with relays this slow before the steps, and get the shortest safe delay. */
   readonly rehearsedRelayMs?: number;
   /** Replaces `holdUpMs` during those drills, if it is shorter. */

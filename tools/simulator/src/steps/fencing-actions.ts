@@ -21,7 +21,7 @@ const DEVICE_CHANGE = {
 } satisfies Partial<StepKind>;
 
 /** Returns the shortest wait for a reset that the manual allows: the SBD timeout, or `stonith-watchdog-timeout`. */
-function shortestWaitMs(cluster: ClusterDesign): number {
+export function shortestWaitMs(cluster: ClusterDesign): number {
   const { watchdogMs = 0 } = cluster;
   if (usesSbd(cluster)) return 1.2 * msgwaitMs(cluster);
   const lateMs = hasArbitrator(cluster) ? arbitratorTimeoutMs(cluster) : 0;

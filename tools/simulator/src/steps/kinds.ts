@@ -11,6 +11,8 @@ import { NETWORK_FAULTS } from './network-faults.ts';
 import { POSTGRES_ACTIONS } from './postgres-actions.ts';
 import { POSTGRES_FAULTS } from './postgres-steps.ts';
 import { SBD_FAULTS } from './sbd-faults.ts';
+import { REPORT_FAULTS } from './report-faults.ts';
+import { TENANT_FAULTS } from './tenants.ts';
 import { SECOND_CLUSTER } from './second-cluster.ts';
 import { SITE_FAULTS } from './site-faults.ts';
 import type { StepKind, StepKinds } from './step-kind.ts';
@@ -25,6 +27,8 @@ export const FAULTS: StepKinds = {
   ...CLIENT_FAULTS,
   ...SBD_FAULTS,
   ...SECOND_CLUSTER,
+  ...TENANT_FAULTS,
+  ...REPORT_FAULTS,
   ...MESSAGE_DAMAGE,
   ...SITE_FAULTS,
   ...VOLUME_FAULTS,

@@ -1,9 +1,10 @@
 /** A second cluster that uses the same arbitrator. Whatever its nodes do, the first cluster must not notice. */
-import { instant, type NodeId, nodeName } from '@holdfast/base';
+import { instant, type NodeId } from '@holdfast/base';
 import {
   newQdeviceClient,
   type QdeviceClientConfig,
   type QdeviceClientInput,
+  type QdeviceClientState,
   qdeviceClientDeadline,
   stepQdeviceClient,
 } from '@holdfast/qdevice';
@@ -26,26 +27,42 @@ const OTHER_NAME = 'another-site';
 export const SECOND_CLUSTER_KINDS = ['namesake', 'anonymous', 'neighbor', 'faulty'] as const;
 
 type Kind = (typeof SECOND_CLUSTER_KINDS)[number];
-type Client = ArbitratorClient & { readonly step: (input: QdeviceClientInput) => void };
+export type Client = ArbitratorClient & {
+  readonly state: QdeviceClientState;
+  readonly step: (input: QdeviceClientInput) => void;
+};
+type ClientOptions = {
+  readonly name: string;
+  readonly isFaulty?: boolean;
+  /** The time that the members need to count a vote. */
+  readonly countMs?: number;
+  readonly onVote?: () => void;
+};
 
-function startClient(world: World, config: QdeviceClientConfig, kind: Kind): Client {
-  const name = nodeName(`other-${config.self}`);
+export function startClient(
+  world: World,
+  config: QdeviceClientConfig,
+  { name, isFaulty = false, countMs = 1, onVote }: ClientOptions,
+): Client {
   const random = world.random(`${name} ${world.now()}`);
   const state = newQdeviceClient(config, config.self);
   const step = (input: QdeviceClientInput): void => {
     for (const effect of stepQdeviceClient(state, input, instant(world.now()))) {
       if (effect.kind === 'vote') {
         const cast = effect.cast === 'waiting' ? 'none' : effect.cast;
-        client.later(1, () => {
-          step({ kind: 'counted', ringSeq: effect.ringSeq, cast });
+        const { told } = state;
+        client.later(countMs, () => {
+          if (state.told === told) step({ kind: 'counted', ringSeq: effect.ringSeq, cast });
         });
+        onVote?.();
       } else if (effect.kind !== 'note') world.arbitrator?.perform(client, effect);
     }
   };
   const client: Client = {
     machine: { name, random },
-    clusterName: kind === 'faulty' && random.chance(1, 6) ? 'expired' : config.clusterName,
+    clusterName: isFaulty && random.chance(1, 6) ? 'expired' : config.clusterName,
     isAlive: true,
+    state,
     step,
     input: ({ input }) => {
       step(input);
@@ -57,7 +74,7 @@ function startClient(world: World, config: QdeviceClientConfig, kind: Kind): Cli
     },
   };
   const tick = (): void => {
-    if (kind === 'faulty' && random.chance(1, 3)) damageSoon(world, client);
+    if (isFaulty && random.chance(1, 3)) damageSoon(world, client);
     if ((qdeviceClientDeadline(state) ?? Infinity) <= world.now()) step({ kind: 'tick' });
     client.later(TICK_MS, tick);
   };
@@ -132,7 +149,12 @@ export const SECOND_CLUSTER: StepKinds = {
       const kind = SECOND_CLUSTER_KINDS.find((each) => each === value) ?? 'namesake';
       world.log('world', `another cluster (${kind}) uses the arbitrator for ${forMs} ms`);
       const configs = drawConfigs(world, kind);
-      const clients = new Map(configs.map((each) => [each.self, startClient(world, each, kind)]));
+      const clients = new Map(
+        configs.map((each) => [
+          each.self,
+          startClient(world, each, { name: `other-${each.self}`, isFaulty: kind === 'faulty' }),
+        ]),
+      );
       if (hasOtherName(kind) && configs[0]?.tls === 'required')
         world.arbitrator?.enrolled.add(OTHER_NAME);
       formRings(world, clients, kind);

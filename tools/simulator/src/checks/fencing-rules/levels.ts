@@ -1,0 +1,44 @@
+/**
+ * Checks the fencing levels whenever a node's configuration changes. A wrong level does harm only if it is used before
+ * the next change.
+ */
+import { fencePlanFor, type FencingConfig } from '@holdfast/fencing';
+import type { NodeMachine } from '@holdfast/node';
+import type { Host, World } from '@holdfast/world';
+import { fencingLevels } from '../../cluster/fencing.ts';
+import type { ClusterDesign } from '../../scenario/scenario.ts';
+
+function mistakeIn(
+  cluster: ClusterDesign,
+  config: FencingConfig,
+  { name }: Host,
+): string | undefined {
+  const planned = fencePlanFor(config, { target: name, action: 'off' }).map((level) =>
+    level.map(({ id }) => id),
+  );
+  for (const level of fencingLevels(cluster, name)) {
+    const ids = level.filter(({ kind }) => kind === 'pdu' || kind === 'bmc').map(({ id }) => id);
+    const using = planned.filter((each) => ids.some((id) => each.includes(id)));
+    const partial = using.find((each) => !ids.every((id) => each.includes(id)));
+    if (partial !== undefined)
+      return `would leave a supply of ${name} on with ${partial.join(' ')}`;
+    const isEnabled = ids.every((id) => config.devices.some((device) => device.id === id));
+    if (ids.length > 0 && isEnabled && using.length === 0)
+      return `would not use ${ids.join(' and ')} against ${name}`;
+  }
+  return undefined;
+}
+
+/** Reports `wrong-level` if a level omits one of a node's supplies, or if a level of enabled devices is not used. */
+export function watchFenceLevels(world: World, cluster: ClusterDesign): void {
+  const checked = new WeakMap<NodeMachine, FencingConfig>();
+  world.on('stepped', ({ node, machine }) => {
+    const { config } = machine.fencer;
+    if (checked.get(machine) === config) return;
+    checked.set(machine, config);
+    for (const host of world.hosts) {
+      const mistake = mistakeIn(cluster, config, host);
+      if (mistake !== undefined) world.report('wrong-level', `${node} ${mistake}`);
+    }
+  });
+}

@@ -18,6 +18,7 @@ import { drawLeaseExpiries } from './leases.ts';
 import { drawPostgres, drawVolume } from './replicated-data.ts';
 import { drawShortDelays } from './short-delays.ts';
 import { drawPowerReports } from './power-reports.ts';
+import { drawRaces } from './races.ts';
 import { drawTenants } from './tenants.ts';
 import { drawTechnician } from './technician.ts';
 import { drawTicketMerges } from './tickets.ts';
@@ -78,6 +79,7 @@ export const STYLES: Readonly<Record<string, Style>> = {
   'arbitrator-outages': { share: 2, draw: drawArbitratorOutages },
   tenants: { share: 1, draw: drawTenants },
   'power-reports': { share: 2, draw: drawPowerReports },
+  races: { share: 2, draw: drawRaces },
   splits: { share: 1, draw: (random, limits) => drawSplits(random, limits, 3) },
   unattended: { share: 5, draw: (random, limits) => drawUnattended(random, limits, undefined) },
   hangs: { share: 2, draw: (random, limits) => drawHangs(random, limits, 4) },

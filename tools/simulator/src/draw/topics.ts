@@ -105,7 +105,7 @@ export const TOPICS: Readonly<Record<string, Topic>> = {
     moments: ['view-change', 'fence'],
   },
   arbitration: {
-    share: 3,
+    share: 2,
     suits: hasArbitrator,
     conditions: [
       ['device', 'silent'],
@@ -128,7 +128,7 @@ export const TOPICS: Readonly<Record<string, Topic>> = {
   },
   /** A node is fenced while some of its devices are unusable, in any form of the configuration. */
   levels: {
-    share: 3,
+    share: 2,
     suits: (cluster) => cluster.fenceForms !== undefined && /then|dual/.test(cluster.fencing),
     conditions: ['device', 'stop-device', 'stop-device', 'cut-from-devices', 'change-reset-wait'],
     causes: ['isolate', 'freeze', 'crash-daemon', 'fence'],

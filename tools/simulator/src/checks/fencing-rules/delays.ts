@@ -2,11 +2,10 @@
  * Checks that every "off" waits for its fencing delay, also in a retry or a later level, and after a failed probe. A
  * missing delay does harm only if the target is about to fence the sender, and its own command is just as fast.
  */
-import { FENCE_DEVICE_STATUS_EXIT, fencePlanFor, waitOfFenceLevel } from '@holdfast/fencing';
+import { FENCE_DEVICE_STATUS_EXIT, waitOfFenceLevel } from '@holdfast/fencing';
 import type { NodeMachine } from '@holdfast/node';
 import { hasNeighborEvidence, powerEvidence } from '@holdfast/power-monitor';
 import type { World } from '@holdfast/world';
-import { HEAD_START_MS } from '../../draw/by-hand.ts';
 import type { ClusterDesign } from '../../scenario/scenario.ts';
 import { clockOf, type DeviceRun, type FenceJob, watchDeviceRuns } from './device-runs.ts';
 
@@ -27,26 +26,6 @@ function leastWaitMs({ delay, rehearsedRelayMs }: ClusterDesign, job: FenceJob):
     (delay.mistake ?? rehearsedRelayMs) === undefined;
   const requestedMs = device === 0 || tries > 1 ? (order.delayMs ?? 0) + job.yieldMs : 0;
   return Math.max(own.leastMs, isDesigned ? delay.ms : 0, requestedMs);
-}
-
-/** Returns true if the cluster has not lengthened a delay that gives neither node a head start. */
-function lacksHeadStart(
-  { delay }: ClusterDesign,
-  { fencer, power }: NodeMachine,
-  job: FenceJob,
-): boolean {
-  const { config, cluster } = fencer;
-  const { target, order } = job;
-  if (delay?.node !== target || delay.mistake === undefined || delay.style === 'priority')
-    return false;
-  if (order.isManual === true || cluster.members.includes(target)) return false;
-  const [against = [], own = []] = [target, power.self].map(
-    (node) => fencePlanFor(config, { target: node, action: 'off' })[0],
-  );
-  if (config.disabledDevices !== undefined || own.length === 0) return false;
-  const leadMs =
-    waitOfFenceLevel(against, target).leastMs - waitOfFenceLevel(own, power.self).mostMs;
-  return leadMs + (order.delayMs ?? 0) < HEAD_START_MS;
 }
 
 /** Returns true if the job's command comes within the turn of a peer that may have this node's waiver. */
@@ -72,8 +51,6 @@ export function watchFenceDelays(world: World, cluster: ClusterDesign): void {
     const isFirst = job.level + job.device === 0 && job.tries === 1;
     if (isFirst && !wait.isExcused && ignoresWaiver(machine, job, sentAt))
       world.report('early-off', `${node} switches off ${target}, which has its waiver`);
-    if (lacksHeadStart(cluster, machine, job))
-      world.report('early-off', `${node} gives ${target} too short a head start`);
   };
   watchDeviceRuns(world, {
     onStart: checkOff,

@@ -12,6 +12,8 @@ export type DeviceRun = FenceAgentRun & {
   readonly machine: NodeMachine;
   /** The job of which the run is a step. Probes, drills, power queries and a pending "on" have none. */
   readonly job: FenceJob | undefined;
+  /** The incarnation of the target that the power monitor knew when the run began. */
+  readonly incarnation: string | undefined;
   readonly sentAt: number;
 };
 
@@ -57,6 +59,7 @@ export function watchDeviceRuns(world: World, { onStart, onEnd }: Listeners): vo
         node,
         machine,
         job: isStep ? job : undefined,
+        incarnation: machine.power.peers.get(effect.run.target)?.incarnation,
         sentAt: clockOf(world, node),
       };
       if (onEnd !== undefined)

@@ -74,6 +74,7 @@ class ReadingChecker {
 
   onQuery(reading: Reading): void {
     const { machine, device, target, code } = reading;
+    if (reading.incarnation !== machine.power.peers.get(target)?.incarnation) return;
     const path = this.#pathOf(machine, device, target);
     const isSilent = silentSince(machine.power, target) !== undefined;
     if (code !== ON && code !== OFF) {
@@ -102,7 +103,7 @@ class ReadingChecker {
     const ownDevices = this.#usableDevices(machine);
     for (const { device, key, kind } of level.paths) {
       const { id } = device;
-      const own = ownDevices.includes(id) ? this.#pathOf(machine, id, node) : undefined;
+      const own = ownDevices.includes(id) ? this.#pathOf(machine, id, power.self) : undefined;
       const silence = { since, now, baselineAgeMsMax: kind === 'plugin' ? 20_000 : 70_000 };
       const why = [...power.records.distrusted, ...power.records.unloaded].includes(key)
         ? 'is distrusted'
@@ -158,10 +159,10 @@ class ReadingChecker {
       .flat();
   }
 
-  #pathOf(machine: NodeMachine, device: string, target: string): Path {
+  #pathOf(machine: NodeMachine, device: string, target: NodeName): Path {
     return this.#paths
       .getOrInsertComputed(machine, () => new Map())
-      .getOrInsert(`${device} ${target}`, {});
+      .getOrInsert(`${device} ${machine.power.peers.get(target)?.incarnation ?? target}`, {});
   }
 }
 

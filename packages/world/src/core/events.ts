@@ -36,7 +36,7 @@ type Details = {
   'daemon-started': unknown;
   'daemon-ended': { readonly how: DaemonEnd };
   /** The node's state machine has processed an input. */
-  stepped: { readonly machine: NodeMachine; readonly input: NodeInput };
+  stepped: { readonly machine: NodeMachine; readonly input?: NodeInput };
   /** The daemon is about to perform an effect. */
   effect: { readonly effect: NodeEffect };
   note: { readonly note: Note };

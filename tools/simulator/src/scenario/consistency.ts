@@ -52,6 +52,7 @@ const TIMED_KINDS = [
   ...['restart-arbitrator', 'switch-reboot', 'site-power-loss', 'slow-relays', 'client-dhcp-down'],
   ...['client-switch-off', 'client-switch-blocks', 'client-isolate-ports', 'client-gateway-down'],
 ];
+const DEVICE_KINDS = ['stop-device', 'change-device', 'misreport', 'restart-device'];
 const TIME = { value: optional({ from: 0, to: 86_400_000 }) };
 
 /** Returns the rules for the kinds that use `target`, `value` or `groups`. Other kinds ignore these fields. */
@@ -83,11 +84,8 @@ function fieldRules(cluster: ClusterDesign): Readonly<Record<string, FieldRules>
     degrade: { value: { from: 0, to: 1000 } },
     'fail-element': { target: among(...elements.map(({ name }) => name)) },
     device: { target: optional(device), value: among(...Object.keys(DEVICE_BEHAVIORS)) },
-    'stop-device': { target: device },
-    misreport: { target: device },
-    'restart-device': { target: device },
+    ...Object.fromEntries(DEVICE_KINDS.map((kind) => [kind, { target: device }])),
     'slow-arbitrator-disk': { value: { from: 1, to: 1500 } },
-    'change-device': { target: device },
     'change-reset-wait': { value: { from: 1, to: 1000 } },
     'device-speed': { target: device, value: { from: 1, to: cluster.slowestDeviceMs } },
     heuristics: { value: among('pass', 'slow', 'fail', 'hang') },

@@ -55,6 +55,31 @@ function disturb(world: World, random: Prng, clients: readonly Client[]): void {
   const { name } = client.machine;
   const { config } = client.state;
   const forMs = drawFrom(random, [0, HEARTBEAT_MS], [HEARTBEAT_MS, 3 * HEARTBEAT_MS]);
+  const faults = {
+    split: () => {
+      regroup(world, clients, () => random.below(3));
+    },
+    merge: () => {
+      regroup(world, clients, () => 0);
+    },
+    cut: () => {
+      network.partition([[name], [ARBITRATOR]], forMs);
+    },
+    mute: () => {
+      network.cut(ARBITRATOR, name, forMs);
+    },
+    reset: () => {
+      faults.mute();
+      arbitrator?.resetConnections(name);
+    },
+    heuristics: () => arbitrator?.heuristics.set(name, pick(random, ['pass', 'fail', 'slow'])),
+    reload: () => {
+      client.step({
+        kind: 'configure',
+        config: { ...config, tls: config.tls === 'off' ? 'on' : 'off' },
+      });
+    },
+  } satisfies Record<string, () => unknown>;
   const kind = pick(random, [
     'split',
     'split',
@@ -64,20 +89,9 @@ function disturb(world: World, random: Prng, clients: readonly Client[]): void {
     'reset',
     'reload',
     'heuristics',
-  ]);
+  ] as const);
   world.log('world', `${kind} in ${config.clusterName}, aimed at ${name} for ${forMs} ms`);
-  if (kind === 'split' || kind === 'merge')
-    regroup(world, clients, () => (kind === 'merge' ? 0 : random.below(3)));
-  if (kind === 'cut') network.partition([[name], [ARBITRATOR]], forMs);
-  if (kind === 'mute' || kind === 'reset') network.cut(ARBITRATOR, name, forMs);
-  if (kind === 'reset') arbitrator?.resetConnections(name);
-  if (kind === 'heuristics')
-    arbitrator?.heuristics.set(name, pick(random, ['pass', 'fail', 'slow']));
-  if (kind === 'reload')
-    client.step({
-      kind: 'configure',
-      config: { ...config, tls: config.tls === 'off' ? 'on' : 'off' },
-    });
+  faults[kind]();
 }
 
 function runTenant(world: World, forMs: number): void {

@@ -1,5 +1,5 @@
 /** Checks the waiver with which one node of a pair lets the other skip the fencing delay. */
-import type { NodeMachine } from '@holdfast/node';
+import type { NodeInput, NodeMachine } from '@holdfast/node';
 import { hasNeighborEvidence } from '@holdfast/power-monitor';
 import type { World } from '@holdfast/world';
 import { clockOf } from './device-runs.ts';
@@ -8,7 +8,13 @@ const UNANSWERED_MIN = 8;
 
 type Probes = { taskId: number; unanswered: number };
 
-/** Reports `waiver-conflict` if a node feels free of a waiver that its peer may use, and `false-evidence`. */
+function countProbe(probes: Probes, input: NodeInput | undefined): void {
+  if (input?.kind !== 'neighbor-result' || input.id !== probes.taskId) return;
+  if (input.result.kind === 'probed')
+    probes.unanswered = input.result.responding.length === 0 ? probes.unanswered + 1 : 0;
+}
+
+/** Reports `waiver-conflict` if a node has taken back a waiver that its peer may use, and `false-evidence`. */
 export function watchDelayWaivers(world: World): void {
   const probes = new WeakMap<NodeMachine, Probes>();
   /** The tokens that their nodes have taken back. */
@@ -17,12 +23,7 @@ export function watchDelayWaivers(world: World): void {
   world.on('stepped', ({ node, machine, input }) => {
     const { power } = machine;
     const own = probes.getOrInsert(machine, { taskId: 0, unanswered: 0 });
-    if (
-      input.kind === 'neighbor-result' &&
-      input.id === own.taskId &&
-      input.result.kind === 'probed'
-    )
-      own.unanswered = input.result.responding.length === 0 ? own.unanswered + 1 : 0;
+    countProbe(own, input);
     own.taskId = power.neighbor.taskId;
     for (const { name, pairing } of power.peers.values()) {
       const [before, token] = [given.get(pairing), pairing.own.waiver?.token];

@@ -7,7 +7,13 @@ import type { NodeMachine } from '@holdfast/node';
 import { hasNeighborEvidence, powerEvidence } from '@holdfast/power-monitor';
 import type { World } from '@holdfast/world';
 import type { ClusterDesign } from '../../scenario/scenario.ts';
-import { clockOf, type DeviceRun, type FenceJob, watchDeviceRuns } from './device-runs.ts';
+import {
+  clockOf,
+  type DeviceRun,
+  type EndedRun,
+  type FenceJob,
+  watchDeviceRuns,
+} from './device-runs.ts';
 
 type Wait = {
   since: number;
@@ -36,6 +42,13 @@ function ignoresWaiver({ power }: NodeMachine, job: FenceJob, now: number): bool
   return now < lostAt + (own.turns?.yieldMs ?? 0);
 }
 
+function isFailedProbe(run: EndedRun, { levels, level, device }: FenceJob): boolean {
+  const { on, off } = FENCE_DEVICE_STATUS_EXIT;
+  const isProbe = run.action === 'status' && (run.isDrill ?? run.isPowerQuery) === undefined;
+  const hasFailed = run.code !== undefined && run.code !== on && run.code !== off;
+  return isProbe && hasFailed && levels[level]?.[device]?.id === run.device;
+}
+
 /** Reports `early-off`. */
 export function watchFenceDelays(world: World, cluster: ClusterDesign): void {
   const waits = new WeakMap<FenceJob, Wait>();
@@ -59,11 +72,7 @@ export function watchFenceDelays(world: World, cluster: ClusterDesign): void {
       const wait = job && waits.get(job);
       if (job === undefined || wait === undefined) return;
       if (run.action === 'off') Object.assign(wait, { since: run.endedAt, isExcused: false });
-      const isProbe = run.action === 'status' && (run.isDrill ?? run.isPowerQuery) === undefined;
-      const isCurrent = job.levels[job.level]?.[job.device]?.id === run.device;
-      const { on, off } = FENCE_DEVICE_STATUS_EXIT;
-      if (isProbe && isCurrent && wait.isDelaying && (run.code ?? on) !== on && run.code !== off)
-        wait.since = run.endedAt;
+      else if (wait.isDelaying && isFailedProbe(run, job)) wait.since = run.endedAt;
     },
   });
   world.on('stepped', ({ node, machine: { fencer, power } }) => {

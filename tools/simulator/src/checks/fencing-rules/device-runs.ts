@@ -1,5 +1,5 @@
 /** Pairs the commands that a daemon sends to the PDUs and BMCs with their results. */
-import { type Instant, instant } from '@holdfast/base';
+import { type Instant, instant, type NodeName } from '@holdfast/base';
 import type { FenceAgentRun } from '@holdfast/fencing';
 import type { NodeMachine } from '@holdfast/node';
 import type { World } from '@holdfast/world';
@@ -38,6 +38,11 @@ export function clockOf(world: World, node: string): Instant {
   return world.host(node).daemon?.machine.now() ?? instant(0);
 }
 
+function jobOf({ fencer }: NodeMachine, target: NodeName, call: number): FenceJob | undefined {
+  const job = fencer.jobs.get(target);
+  return job?.phase.kind === 'running' && job.phase.call === call ? job : undefined;
+}
+
 /** `onEnd` sees a result before any listener of `stepped` that is added later. */
 export function watchDeviceRuns(world: World, { onStart, onEnd }: Listeners): void {
   const open = new WeakMap<NodeMachine, Map<number, DeviceRun>>();
@@ -52,13 +57,11 @@ export function watchDeviceRuns(world: World, { onStart, onEnd }: Listeners): vo
     if (machine === undefined) return;
     if (effect.kind === 'kill-device') end(machine, effect.call);
     else if (isWired(world, effect.run.device)) {
-      const job = machine.fencer.jobs.get(effect.run.target);
-      const isStep = job?.phase.kind === 'running' && job.phase.call === effect.call;
       const run = {
         ...effect.run,
         node,
         machine,
-        job: isStep ? job : undefined,
+        job: jobOf(machine, effect.run.target, effect.call),
         incarnation: machine.power.peers.get(effect.run.target)?.incarnation,
         sentAt: clockOf(world, node),
       };
@@ -69,6 +72,6 @@ export function watchDeviceRuns(world: World, { onStart, onEnd }: Listeners): vo
   });
   if (onEnd === undefined) return;
   world.on('stepped', ({ machine, input }) => {
-    if (input.kind === 'device-result') end(machine, input.call, input.code, input.output);
+    if (input?.kind === 'device-result') end(machine, input.call, input.code, input.output);
   });
 }

@@ -31,7 +31,7 @@ export function watchPowerOnOrder(world: World): void {
   const created = new WeakMap<PowerOn, { readonly at: number; readonly revision: number }>();
   const stored = new WeakMap<NodeMachine, number>();
   world.on('stepped', ({ node, machine, input }) => {
-    if (input.kind === 'power-on-stored') stored.set(machine, input.revision);
+    if (input?.kind === 'power-on-stored') stored.set(machine, input.revision);
     for (const record of machine.fencer.powerOns) {
       if (!created.has(record))
         created.set(record, { at: world.now(), revision: stored.get(machine) ?? 0 });

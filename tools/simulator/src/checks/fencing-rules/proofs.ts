@@ -35,18 +35,16 @@ function objectionTo(
   const offAt = runs.findLast(
     ({ action, device }) => action === 'off' && ids.includes(device),
   )?.endedAt;
-  for (const id of ids) {
+  const distrusted = ids.find((id) => job.order.distrustedDevices?.includes(id));
+  if (distrusted !== undefined) return `${distrusted} is distrusted`;
+  const isDraining = cluster.holdUpMs !== undefined && ids.some((id) => id.startsWith('pdu'));
+  const drainedAt = (offAt ?? -Infinity) + (isDraining ? DEFAULT_DISCHARGE_MS - 1 : 0);
+  const unproven = ids.find((id) => {
     const last = runs.findLast(({ device }) => device === id);
-    const drainsMs =
-      cluster.holdUpMs !== undefined && id.startsWith('pdu') ? DEFAULT_DISCHARGE_MS - 1 : 0;
-    if (job.order.distrustedDevices?.includes(id) === true) return `${id} is distrusted`;
-    if (last?.action !== 'status' || last.code !== FENCE_DEVICE_STATUS_EXIT.off)
-      return `the last response of ${id} is not "off"`;
-    if (last.sentAt < askedAt) return `${id} was last queried before the request`;
-    if (last.sentAt < (offAt ?? -Infinity) + drainsMs)
-      return `${id} was last queried before all supplies could have drained`;
-  }
-  return undefined;
+    const isOff = last?.action === 'status' && last.code === FENCE_DEVICE_STATUS_EXIT.off;
+    return !isOff || last.sentAt < Math.max(askedAt, drainedAt);
+  });
+  return unproven && `${unproven} has not reported "off" since the request and the discharge time`;
 }
 
 /** Reports `unproven-fence`, and `needless-fence` if an agent keeps sending "off" for a withdrawn request. */

@@ -54,7 +54,10 @@ function objectionTo(path: Path, own: Path | undefined, silence: Silence): strin
     Number.isNaN(uptimeOf(baseline)) ? failure !== undefined : uptimeOf(latest) < uptimeOf(baseline)
   )
     return 'may have restarted';
-  if (own === undefined) return undefined;
+  return own && objectionToOwnPlug(own, latest, silence);
+}
+
+function objectionToOwnPlug(own: Path, latest: Reading, silence: Silence): string | undefined {
   if (own.latest === undefined || !isFresh(own.latest, silence))
     return 'has not reported on the own plug';
   return own.latest.code === OFF || (latest.code === ON && hasNoLoad(own.latest))

@@ -48,6 +48,13 @@ export function watchFenceWaits(world: World, cluster: ClusterDesign): void {
     const before = checked.get(machine);
     if (view.kind !== 'agreed' || (before?.[0] === config && before[1] === view.id)) return;
     checked.set(machine, [config, view.id]);
+    checkWaits(node, machine);
+  });
+  function checkWaits(node: string, machine: NodeMachine): void {
+    const {
+      controller,
+      fencer: { config },
+    } = machine;
     const isComplete = config.disabledDevices?.some(({ id }) => isWired(world, id)) !== true;
     for (const target of names) {
       const resetMs = promisedResetMs(controller, target) ?? Infinity;
@@ -60,5 +67,5 @@ export function watchFenceWaits(world: World, cluster: ClusterDesign): void {
       if (isRace && isComplete && lacksHeadStart(cluster, machine, target, other))
         world.report('short-wait', `${node} would give ${target} too short a head start`);
     }
-  });
+  }
 }

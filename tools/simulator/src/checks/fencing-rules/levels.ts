@@ -1,8 +1,8 @@
 /**
  * Checks the fencing levels whenever a node's configuration changes. A wrong level does harm only if it is used before
- * the next change.
+ * the next change. The first configuration of a run is also checked with each device disabled in turn.
  */
-import { fencePlanFor, type FencingConfig } from '@holdfast/fencing';
+import { type FenceDevice, fencePlanFor, type FencingConfig } from '@holdfast/fencing';
 import type { NodeMachine } from '@holdfast/node';
 import type { Host, World } from '@holdfast/world';
 import { fencingLevels } from '../../cluster/fencing.ts';
@@ -29,16 +29,33 @@ function mistakeIn(
   return undefined;
 }
 
+function withDisabled(config: FencingConfig, device: FenceDevice): FencingConfig {
+  const { devices, disabledDevices = [] } = config;
+  return {
+    ...config,
+    devices: devices.filter((each) => each !== device),
+    disabledDevices: [...disabledDevices, device],
+  };
+}
+
 /** Reports `wrong-level` if a level omits one of a node's supplies, or if a level of enabled devices is not used. */
 export function watchFenceLevels(world: World, cluster: ClusterDesign): void {
   const checked = new WeakMap<NodeMachine, FencingConfig>();
+  let hasVaried = false;
+  const check = (subject: string, config: FencingConfig): void => {
+    for (const host of world.hosts) {
+      const mistake = mistakeIn(cluster, config, host);
+      if (mistake !== undefined) world.report('wrong-level', `${subject} ${mistake}`);
+    }
+  };
   world.on('stepped', ({ node, machine }) => {
     const { config } = machine.fencer;
     if (checked.get(machine) === config) return;
     checked.set(machine, config);
-    for (const host of world.hosts) {
-      const mistake = mistakeIn(cluster, config, host);
-      if (mistake !== undefined) world.report('wrong-level', `${node} ${mistake}`);
-    }
+    check(node, config);
+    if (hasVaried) return;
+    hasVaried = config.devices.length > 0;
+    for (const device of config.devices)
+      check(`without ${device.id}, ${node}`, withDisabled(config, device));
   });
 }

@@ -23,6 +23,8 @@ type Path = {
   failure?: Reading | undefined;
   denial?: Reading | undefined;
   latest?: Reading;
+  /** The last report of "on". The own plug is queried separately for each silent peer, so an earlier one may count. */
+  latestOn?: Reading;
   /** The first of the consecutive reports of "off" while the target was responding. */
   wrongSince?: number | undefined;
 };
@@ -58,9 +60,9 @@ function objectionTo(path: Path, own: Path | undefined, silence: Silence): strin
 }
 
 function objectionToOwnPlug(own: Path, latest: Reading, silence: Silence): string | undefined {
-  if (own.latest === undefined || !isFresh(own.latest, silence))
-    return 'has not reported on the own plug';
-  return own.latest.code === OFF || (latest.code === ON && hasNoLoad(own.latest))
+  if (own.latestOn === undefined || !isFresh(own.latestOn, silence))
+    return 'has not reported the own plug as on';
+  return latest.code === ON && hasNoLoad(own.latestOn)
     ? 'reports no power for the own plug either'
     : undefined;
 }
@@ -86,6 +88,7 @@ class ReadingChecker {
       return;
     }
     path.latest = reading;
+    if (code === ON) path.latestOn = reading;
     // The fencer may have switched off one of two supplies.
     if (code === OFF && !machine.power.fenceTargets.includes(target)) path.denial ??= reading;
     if (this.#cluster.hasWrongReports === true) this.#checkDistrust(path, reading, isSilent);

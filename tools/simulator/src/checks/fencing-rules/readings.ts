@@ -35,6 +35,10 @@ function isFresh({ sentAt, endedAt }: Reading, { since, now }: Silence): boolean
   return sentAt >= since && now - endedAt <= FRESH_MS && endedAt - sentAt <= RESPONSE_MS_MAX;
 }
 
+function drainsMs({ holdUpMs }: ClusterDesign): number {
+  return holdUpMs === undefined ? 0 : DEFAULT_DISCHARGE_MS;
+}
+
 function hasNoLoad({ output }: Reading): boolean {
   return /^Watts: 0$/m.test(output);
 }
@@ -91,7 +95,7 @@ class ReadingChecker {
     if (code === ON) path.latestOn = reading;
     // The fencer may have switched off one of two supplies.
     if (code === OFF && !machine.power.fenceTargets.includes(target)) path.denial ??= reading;
-    if (this.#cluster.hasWrongReports === true) this.#checkDistrust(path, reading, isSilent);
+    this.#checkDistrust(path, reading, isSilent);
     if (code === ON && !isSilent)
       Object.assign(path, { baseline: reading, failure: undefined, denial: undefined });
   }
@@ -143,13 +147,13 @@ class ReadingChecker {
 
   /** A device that keeps reporting a responding node as off must be distrusted. */
   #checkDistrust(path: Path, reading: Reading, isSilent: boolean): void {
+    if (this.#cluster.hasWrongReports !== true) return;
     const { node, machine, device, target, code, sentAt, endedAt } = reading;
     const { peers, records, fenceTargets } = machine.power;
     const isWrong = code === OFF && !isSilent && fenceTargets.length === 0;
     path.wrongSince = isWrong ? (path.wrongSince ?? endedAt) : undefined;
     const key = peers.get(target)?.paths.find((each) => each.device.id === device)?.key;
-    const drainsMs = this.#cluster.holdUpMs === undefined ? 0 : DEFAULT_DISCHARGE_MS;
-    const isProven = sentAt >= (path.wrongSince ?? Infinity) + drainsMs + RECHECK_MS;
+    const isProven = sentAt >= (path.wrongSince ?? Infinity) + drainsMs(this.#cluster) + RECHECK_MS;
     if (isProven && key !== undefined && !records.distrusted.includes(key))
       this.#world.report(
         'false-evidence',

@@ -29,6 +29,7 @@ const AREAS = [
   'store',
   'tickets',
   'training-recovery',
+  'training-fencing',
   'transition',
   'views',
   'volumes',

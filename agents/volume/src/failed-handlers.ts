@@ -130,9 +130,12 @@ async function awaitHandler(context: LimitedContext, { name }: DrbdResource): Pr
  * A primary can write alone without a constraint in two cases. The handler creates none when an administrator forces a
  * promotion, and the peer would return with a disk that is `UpToDate` too. The peer's unfence handler removes it
  * regardless of its owner, even if the connection has failed again since the resynchronization.
+ *
+ * A primary that has lost its disk writes nothing alone, and its constraint would bar the only good copy.
  */
 async function restoreConstraint(context: VolumeContext, status: DrbdStatus): Promise<void> {
   if (status.role !== 'Primary' || isDrbdConnected(status)) return;
+  if (status.volumes.some(({ disk }) => disk !== 'UpToDate')) return;
   if ((await hasNodeStartedAlone(context.attributes)) || (await isPeerPromotable(context)))
     await addOwnConstraint(context);
 }

@@ -28,6 +28,7 @@ const AREAS = [
   'scheduler',
   'store',
   'tickets',
+  'training-agents',
   'transition',
   'views',
   'volumes',

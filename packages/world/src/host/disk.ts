@@ -107,7 +107,7 @@ export class Disk {
   read(): NodeDisk {
     const { quorum, fences, powerRecords, powerOn, attributes, active } = this;
     return {
-      ...decode(recovered(this.#files).cib),
+      ...decodedFiles.getOrInsertComputed(this.#files, (files) => decode(recovered(files).cib)),
       quorum,
       fences,
       powerRecords,
@@ -141,6 +141,9 @@ export class Disk {
     else this.#files = filesAfter(this.#files, work);
   }
 }
+
+/** Some checks read the disk after every event. */
+const decodedFiles = new WeakMap<Files, CibFile>();
 
 function decode(text: string | undefined): CibFile {
   if (text === undefined) return { root: emptyCib(), term: 0 };

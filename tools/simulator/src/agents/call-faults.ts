@@ -31,6 +31,10 @@ export function wereCallsDisturbed(host: Caller): boolean {
   return faults.has(host);
 }
 
+export function areCallsDisturbed(host: Caller): boolean {
+  return faults.get(host)?.isOver === false;
+}
+
 /** Returns how the next call of this kind fails, or undefined if it works. */
 export function drawCallFailure(host: Caller, kind: CallKind): CallFailure | undefined {
   const fault = faults.get(host);

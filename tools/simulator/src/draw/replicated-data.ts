@@ -22,6 +22,7 @@ type Drawn = Omit<Scenario, 'seed' | 'level'>;
 /** The seeds take these in turn, because a short search has few seeds with replicated data. */
 const RESUME_POLICIES = ['safe', 'always', 'never', 'safe'];
 const STORAGE_KINDS = Object.keys({ ...POSTGRES_FAULTS, ...POSTGRES_ACTIONS, ...VOLUME_FAULTS });
+const DISK_KINDS: ReadonlySet<string> = new Set(['volume-disk', 'postgres-disk']);
 const OUTAGES = [
   'unplug',
   'unplug',
@@ -124,6 +125,7 @@ function drawIncidents(
     if (!isDiverging) {
       const faults = drawStorageSteps(drawing, kinds, atMs);
       steps.push(...faults);
+      if (random.chance(1, 4)) steps.push(drawPeerOutage(drawing, atMs));
       atMs = (faults.at(-1) as Step).atMs + drawFrom(random, [0, 3000], [3000, 25_000]);
       if (random.chance(1, 2)) continue;
     }
@@ -161,9 +163,19 @@ function drawSequels(
   return steps;
 }
 
+/** Takes the other copy away before a monitor has reacted to a fault. */
+function drawPeerOutage(drawing: Drawing, faultAtMs: number): Step {
+  const { random } = drawing;
+  const kind = pick(random, ['standby', 'standby', 'stop-daemon', 'unplug']);
+  const step = drawStep(drawing, kind, faultAtMs + between(random, 500, 4000), '@unpromoted');
+  return { ...step, node: '@unpromoted', forMs: between(random, 5000, 30_000) };
+}
+
 function drawStorageSteps(drawing: Drawing, kinds: readonly string[], fromMs: number): Step[] {
   const { random } = drawing;
-  const first = random.chance(1, 4) ? 'cut-replication' : pick(random, kinds);
+  const disks = kinds.filter((kind) => DISK_KINDS.has(kind));
+  const pool = disks.length > 0 && random.chance(1, 4) ? disks : kinds;
+  const first = random.chance(1, 4) ? 'cut-replication' : pick(random, pool);
   const fault = drawStep(drawing, first, fromMs, '@owner');
   const isRepeated = first !== 'cut-replication' && random.chance(1, 2);
   const steps = isRepeated ? [...onTwoNodes(drawing, fault)] : [fault];

@@ -2,12 +2,14 @@
 import { OCF, type Prng } from '@holdfast/base';
 import { between, drawFrom, type Host, type World } from '@holdfast/world';
 import { repairCalls, wereCallsDisturbed } from '../agents/call-faults.ts';
+import { hasPromotionScore } from '../agents/duties.ts';
 import type { Operator } from '../run/operator.ts';
 import { hasSetup, type PostgresDesign } from '../scenario/postgres.ts';
 import { setResourceValue } from '../steps/cib-edits.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import { watchBoots } from './boot.ts';
 import { copyData, createData, type Data, STRAY_FILE, type WalRecord, withCommit } from './data.ts';
+import { isPostgresMonitorExcused } from './duties.ts';
 import { Ledger, recordedStates } from './ledger.ts';
 import { NodeOf } from './node.ts';
 import { RealAgent } from './real-agent.ts';
@@ -19,8 +21,6 @@ import { Subscriber } from './subscriber.ts';
 const PATIENCE_MS = 45_000;
 const RESTART_MS = 15_000;
 const LAST_COMMIT_MS_MAX = 3000;
-/** The warnings of a monitor that has not updated the record. */
-const UNTENDED = ['record-failed', 'cluster', 'cannot-query', 'monitor-unknown'];
 const ADVICE = /(?:accept the loss.*|replaced): (crm_attribute --node (\S+) .*)$/;
 const RESTART_ADVICE = /Stop the resource, .* start the resource again/;
 
@@ -52,14 +52,15 @@ export class Database implements Site {
   #serial = 0;
   #servedAtMs = 0;
 
-  constructor({ world, waivers, operator }: Stage, resource: string, design: PostgresDesign) {
+  constructor(stage: Stage, resource: string, design: PostgresDesign) {
+    const { world, operator } = stage;
     this.world = world;
     this.resource = resource;
     this.design = design;
     this.subscriber = design.hasSubscriber === true ? new Subscriber() : undefined;
     this.nodes = world.hosts.map((host) => new NodeOf<Server>(this, host));
-    this.ledger = new Ledger(this, waivers);
-    this.#agents = new Map(this.nodes.map((node) => [node.host.name, new RealAgent(node)]));
+    this.ledger = new Ledger(this, stage);
+    this.#agents = new Map(this.nodes.map((node) => [node.host.name, new RealAgent(node, this.ledger)]));
     this.#operator = operator;
     this.#random = world.random('postgres');
     world.agentModels.set(resource, (run) => {
@@ -68,8 +69,7 @@ export class Database implements Site {
       this.#agents.get(run.machine.name)?.run(run);
     });
     world.on('operation-ended', ({ node, op, rc }) => {
-      const { warnings = [] } = this.#agents.get(node)?.lastMonitor ?? {};
-      const hasTended = warnings.every(({ code }) => !UNTENDED.includes(code));
+      const hasTended = !isPostgresMonitorExcused(this.#agents.get(node)?.lastMonitor ?? {});
       if (op.resource === resource && op.intervalMs > 0 && rc === OCF.promoted && hasTended)
         this.ledger.checkLag(this.nodeOn(world.host(node)), op.parameters);
     });
@@ -101,6 +101,10 @@ export class Database implements Site {
     // A promotion continues if it cannot search the archive.
     if (wereCallsDisturbed(host)) this.archived.clear();
     this.ledger.checkTimeline(server);
+  }
+
+  onReload(node: PostgresNode): void {
+    this.ledger.checkNextCommit(node);
   }
 
   onCommit(node: PostgresNode, record: WalRecord): void {
@@ -148,7 +152,7 @@ export class Database implements Site {
       if (server !== primary && server?.receiver?.sender !== primary)
         return `${host.name} does not replicate`;
       if (states.get(host.name) !== 'complete') return `${host.name} is not recorded as complete`;
-      if (!this.#hasScore(host)) return `${host.name} has no promotion score`;
+      if (!hasPromotionScore(host, this.resource)) return `${host.name} has no promotion score`;
     }
     this.ledger.checkPrimary(primary);
     return undefined;
@@ -170,11 +174,6 @@ export class Database implements Site {
     this.world.queue.after(RESTART_MS, () => {
       setRole('start the database', null);
     });
-  }
-
-  #hasScore({ daemon, name }: Host): boolean {
-    const own = daemon?.node.controller.replica.nodes.get(name)?.transientAttributes;
-    return Number(own?.[`master-${this.resource}`]) > 0;
   }
 
   #installData(): void {
@@ -205,6 +204,7 @@ export class Database implements Site {
       server.advance();
       this.subscriber?.advance(server);
       if (server.isWritable()) this.ledger.checkRecord(node);
+      this.ledger.checkNextCommit(node);
     }
     this.world.queue.after(between(this.#random, 20, 150), this.#advance.bind(this));
   }
@@ -216,6 +216,7 @@ export class Database implements Site {
       ({ settings }) => settings['listen_addresses'] !== '',
     );
     for (const server of primaries) server.commit();
+    if (this.ledger.isRenewable() && this.findProblem() === undefined) this.ledger.renew();
     const isAcceptable = this.isRepaired ? this.findProblem() === undefined : primaries.length > 0;
     if (isAcceptable) this.#servedAtMs = world.now();
     if (world.now() - this.#servedAtMs > PATIENCE_MS && this.ledger.mayLose()) {

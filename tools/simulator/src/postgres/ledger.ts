@@ -2,7 +2,8 @@
  * Checks the commits that the client has seen acknowledged.
  *
  * - `writes-lost`: with synchronous replication, every new primary has all of them, and a subscriber is not ahead of it.
- * - `false-record`: a node that lacks such a commit is outdated in the primary's record, and in its own unless it has
+ * - `false-record`: a node that lacks such a commit, or that the next commit would not wait for, is
+ *   outdated in the primary's record, and in its own unless it has
  *   been down. The primary's mark does not cover it. In strict mode, a second server has every commit.
  *   With asynchronous replication, a node that is recorded as complete lacks no old commit.
  * - `writes-discarded`: the agent never overwrites the last copy of one, in any mode.
@@ -10,30 +11,36 @@
  */
 import { everyElement, type XmlElement } from '@holdfast/cib';
 import type { Waivers } from '../run/waivers.ts';
+import type { Stage } from '../steps/step-kind.ts';
 import { DATA, type Data, hasRecord, lastRecord, type WalRecord } from './data.ts';
 import type { PostgresNode, Site, Server } from './server.ts';
+import { ALTERED_FILE } from './settings.ts';
 
 type Commit = { readonly record: WalRecord; readonly node: string; readonly atMs: number };
 
 const LAG_MARGIN_MS = 25_000;
+const RENEWAL_MS = 20_000;
 
 export class Ledger {
   /** Whether the parameters leave the mode to the server's `synchronous_commit`. */
   isModeImplied = true;
+  wasEverStrict = false;
   readonly #site: Site;
   readonly #waivers: Waivers;
+  readonly #prefersAvailability: boolean;
   #commits: Commit[] = [];
   /** `changing` lasts from a return to synchronous replication until all nodes have confirmed a commit. */
   #mode: 'synchronous' | 'asynchronous' | 'changing' = 'synchronous';
   #isStrict = true;
-  #isForgiven = false;
+  #forgivenAtMs: number | undefined;
   /** The commits that no failover may lose. */
   #promised: Commit[] = [];
   /** The nodes that may have missed a change of the record since they last confirmed a commit. */
   readonly #absent = new Set<string>();
   readonly #complete = new Set<string>();
 
-  constructor(site: Site, waivers: Waivers) {
+  constructor(site: Site, { waivers, cluster }: Stage) {
+    this.#prefersAvailability = cluster.properties['resume-policy'] === 'always';
     this.#site = site;
     this.#waivers = waivers;
     for (const event of ['powered-off', 'daemon-ended'] as const)
@@ -46,13 +53,51 @@ export class Ledger {
 
   /** Ends the promise that a failover loses nothing. */
   forgive(because: string): void {
-    if (!this.#isForgiven)
+    if (this.#forgivenAtMs === undefined)
       this.#site.world.log('CHECKER', `commits may be lost because ${because}`);
-    this.#isForgiven = true;
+    this.#forgivenAtMs = this.#site.world.now();
+  }
+
+  /** Returns true if the agent has had time to notice the administrator's last intervention, and none is in effect. */
+  isRenewable(): boolean {
+    const { nodes, world } = this.#site;
+    if (world.now() - (this.#forgivenAtMs ?? Infinity) < RENEWAL_MS) return false;
+    return nodes.every(
+      ({ server, files }) =>
+        server?.isByHand === false &&
+        files.get(ALTERED_FILE)?.includes("synchronous_commit = 'off'") !== true,
+    );
+  }
+
+  /** Promises again that no further commit is lost. Call this only while all nodes are complete. */
+  renew(): void {
+    this.#site.world.log('CHECKER', 'no further commit may be lost');
+    this.#forgivenAtMs = undefined;
+    this.#promised = [];
+    if (this.#site.subscriber !== undefined) this.#site.subscriber.received = undefined;
+  }
+
+  /** Returns true if only the agent manages the servers. An override of quorum does not change that. */
+  isSupervised(): boolean {
+    return this.#forgivenAtMs === undefined && !this.#waivers.has('one-owner');
+  }
+
+  isSynchronous(): boolean {
+    return this.#mode === 'synchronous';
+  }
+
+  isLacking({ data }: PostgresNode): boolean {
+    const last = this.#promised.at(-1);
+    return last !== undefined && !this.mayLose() && !hasRecord(data, last.record);
   }
 
   mayLose(): boolean {
-    return this.#isForgiven || this.#waivers.has('one-owner') || this.#waivers.has('one-quorum');
+    return !this.isSupervised() || this.#waivers.has('one-quorum');
+  }
+
+  /** An override of quorum may replace the record, but only `resume-policy=always` lets the agent promote old data. */
+  #mayPromoteOldData(): boolean {
+    return !this.isSupervised() || this.#prefersAvailability;
   }
 
   /** Forgets the commits of data that an administrator has removed, unless another node has them. */
@@ -67,6 +112,7 @@ export class Ledger {
     synchronous_strict: strict,
   }: Readonly<Record<string, string>>): void {
     this.isModeImplied = synchronous === undefined && strict !== 'true';
+    this.wasEverStrict ||= strict === 'true';
     this.#isStrict &&= strict === 'true';
     if (synchronous === 'false' && strict !== 'true') {
       this.#mode = 'asynchronous';
@@ -81,13 +127,30 @@ export class Ledger {
     const isWaitedFor = primary.read(`${DATA}.alone`) === undefined;
     if (this.#mode === 'changing' && lacking.length === 0 && isWaitedFor)
       this.#mode = 'synchronous';
-    if (this.#mode !== 'synchronous' || this.mayLose()) return;
+    if (!this.isSynchronous() || this.#mayPromoteOldData()) return;
     this.#promised.push(commit);
+    if (this.mayLose()) return;
     for (const node of this.#site.nodes)
       if (lacking.includes(node)) this.#checkLeftBehind(primary, node);
       else if (node.host.daemon?.isCurrent() === true) this.#absent.delete(node.host.name);
     if (this.#isStrict && this.#holders(record).length < 2)
       this.#report('false-record', `${commit.node} acknowledges a commit alone in strict mode`);
+  }
+
+  /** Checks the record against a commit that the node could acknowledge now, whether or not the client sends one. */
+  checkNextCommit(primary: PostgresNode): void {
+    const { server } = primary;
+    if (server?.isWritable() !== true || server.settings['listen_addresses'] === '') return;
+    if (!this.isSynchronous() || this.mayLose()) return;
+    const { count, names } = server.awaitedStandbys();
+    const isNode = (name: string): boolean => this.#site.nodes.some(({ host }) => host.name === name);
+    // The agent blocks all commits with a name that no node has.
+    if (count > names.filter(isNode).length) return;
+    for (const node of this.#site.nodes)
+      if (node !== primary && (count < names.length || !names.includes(node.host.name)))
+        this.#checkLeftBehind(primary, node);
+    if (this.#isStrict && count === 0)
+      this.#report('false-record', `commits on ${primary.host.name} do not wait in strict mode`);
   }
 
   /** Checks the nodes that the primary has just recorded as complete. */
@@ -122,14 +185,14 @@ export class Ledger {
   checkPrimary(server: Server): void {
     const { name } = server.node.host;
     const first = this.#missingOn(server.data);
-    if (this.mayLose()) return;
+    if (this.#mayPromoteOldData()) return;
     if (first !== undefined)
       this.#report(
         'writes-lost',
         `the primary on ${name} lacks a commit that ${first.node} acknowledged at ${first.atMs} ms`,
       );
     const { subscriber } = this.#site;
-    if (subscriber?.isAheadOf(server) === true && this.#mode === 'synchronous')
+    if (subscriber?.isAheadOf(server) === true && this.isSynchronous() && !this.mayLose())
       this.#report('writes-lost', `the subscriber has changes that the primary on ${name} lacks`);
   }
 
@@ -175,7 +238,7 @@ export class Ledger {
   #checkLeftBehind(primary: PostgresNode, { host }: PostgresNode): void {
     // A node without an entry is not promoted while another one is complete.
     if (!recordedStates(primary.host.disk.read().root, this.#site.resource).has(host.name)) return;
-    const what = `${primary.host.name} acknowledges a commit without ${host.name}`;
+    const what = `${primary.host.name} does not let commits wait for ${host.name}`;
     const covered = primary.read(`${DATA}.alone`)?.split('\n') ?? [host.name];
     if (covered.includes(host.name)) this.#report('false-record', `${what}, and has no mark of it`);
     for (const each of this.#absent.has(host.name) ? [primary.host] : [primary.host, host])

@@ -26,9 +26,10 @@ export type SiteOf<Server> = {
   readonly archived: Set<number>;
   /** With `hung`, `restore_command` does not finish, and with `full`, `archive_command` fails. */
   archiveFault: string | undefined;
-  readonly subscriber: { isConnected: boolean; isAheadOf(server: Server): boolean } | undefined;
+  readonly subscriber: { isConnected: boolean; received: WalRecord | undefined; isAheadOf(server: Server): boolean } | undefined;
   readonly nextSerial: () => number;
   readonly onPrimary: (node: NodeOf<Server>) => void;
+  readonly onReload: (node: NodeOf<Server>) => void;
   readonly onCommit: (node: NodeOf<Server>, record: WalRecord) => void;
   /** Called before a job overwrites the node's data with a copy of `source`. */
   readonly onOverwrite: (node: NodeOf<Server>, source: Data) => void;

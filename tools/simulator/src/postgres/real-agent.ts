@@ -5,11 +5,14 @@ import { type AgentRun, drawFrom } from '@holdfast/world';
 import { drawCallFailure } from '../agents/call-faults.ts';
 import { CLUSTER_COMMANDS } from '../agents/cibadmin.ts';
 import { basicContext, type Command, performWithFault } from '../agents/context.ts';
+import { Duties, RUNNING_CODES } from '../agents/duties.ts';
 import { type TrueRole, watchOutcome } from '../agents/outcomes.ts';
 import { AgentPromise, drainAgents, loadAgent, type Perform } from '../agents/realm.ts';
 import { checkUnitGuard } from './boot.ts';
+import { type Instance, isPostgresMonitorExcused, noteFollower, POSTGRES_DUTIES } from './duties.ts';
 import { hostParameters } from './installation.ts';
 import { launchJob } from './jobs.ts';
+import type { Ledger } from './ledger.ts';
 import { addressOf } from './node.ts';
 import type { PostgresNode } from './server.ts';
 import { runProgram } from './programs.ts';
@@ -24,14 +27,19 @@ export class RealAgent {
   lastMonitor: Performed | undefined;
   readonly #node: PostgresNode;
   readonly #running = new Map<AgentRun, AbortController>();
+  readonly #instance: Instance;
+  readonly #duties: Duties<Instance>;
   #perform: Perform | undefined;
 
-  constructor(node: PostgresNode) {
+  constructor(node: PostgresNode, ledger: Ledger) {
     this.#node = node;
+    this.#instance = { host: node.host, node, ledger };
+    this.#duties = new Duties(this.#instance, POSTGRES_DUTIES, isPostgresMonitorExcused);
     node.site.world.on('daemon-started', (event) => {
       if (event.node !== node.host.name) return;
       this.#perform = undefined;
       this.lastMonitor = undefined;
+      this.#instance.follower = undefined;
     });
   }
 
@@ -55,8 +63,11 @@ export class RealAgent {
       );
     };
     const check = watchOutcome(run, () => trueRole(node));
+    const checkDuties = this.#duties.watch(run);
     performWithFault(run, perform, (result) => {
       check(result.code);
+      checkDuties(result);
+      noteFollower(this.#instance);
       if (task === 'promote') checkUnitGuard(node, result);
       this.#running.delete(run);
       if (intervalMs > 0) this.lastMonitor = result;
@@ -88,15 +99,14 @@ function trueRole({ server }: PostgresNode): TrueRole {
 /** An instance may run without a server, for example while it waits for a copy. */
 function updateService({ services, op }: AgentRun, node: PostgresNode, code: number): void {
   const { resource, task } = op;
-  const running: readonly number[] = [OCF.ok, OCF.promoted, OCF.degraded, OCF.promotedDegraded];
   if (task === 'stop' ? code === OCF.ok : code === OCF.notRunning) {
     if (node.server === undefined) services.deactivate(resource);
     if (task === 'stop' && node.ownProcesses().length > 0)
       node.site.world.report('stop', `PostgreSQL still runs on ${node.host.name} after its stop`);
   } else if (task === 'start' || task === 'monitor') {
-    if (running.includes(code)) services.activate(resource, true);
+    if (RUNNING_CODES.includes(code)) services.activate(resource, true);
     const service = services.get(resource);
-    if (service !== undefined) service.isHealthy = running.includes(code);
+    if (service !== undefined) service.isHealthy = RUNNING_CODES.includes(code);
   }
 }
 

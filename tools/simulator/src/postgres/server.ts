@@ -130,6 +130,7 @@ export class Server {
   reload(): void {
     this.settings = readSettings(this.node, this.options);
     if (this.settings['synchronous_standby_names'] === '') this.#hasStandbyNames = false;
+    this.node.site.onReload(this.node);
     this.later(drawFrom(this.node.random, [1, 50], [50, 8000]), this.#readStandbyNames.bind(this));
   }
 
@@ -153,6 +154,12 @@ export class Server {
   commit(): void {
     this.#waiting.push(this.append('commit'));
     this.#releaseCommits();
+  }
+
+  /** Returns the standbys that may confirm the next commit, and how many of them must. */
+  awaitedStandbys(): ReturnType<typeof readStandbyNames> {
+    const waits = this.#hasStandbyNames && this.settings['synchronous_commit'] === 'on';
+    return readStandbyNames(waits ? this.settings : {});
   }
 
   checkpoint(): void {
@@ -197,13 +204,12 @@ export class Server {
 
   #releaseCommits(): void {
     if (this.#waiting.length === 0 || this.status !== 'ready') return;
-    const { count, names } = readStandbyNames(this.settings);
-    const waits = this.#hasStandbyNames && this.settings['synchronous_commit'] === 'on';
+    const { count, names } = this.awaitedStandbys();
     const flushed = [...this.senders]
       .filter(({ name, hasCaughtUp }) => hasCaughtUp && names.includes(name))
       .map((each) => each.flushed)
       .sort((a, b) => b - a);
-    const confirmed = waits && count > 0 ? (flushed[count - 1] ?? 0) : Infinity;
+    const confirmed = count > 0 ? (flushed[count - 1] ?? 0) : Infinity;
     const released = this.#waiting.filter(({ end }) => end <= confirmed);
     this.#waiting = this.#waiting.slice(released.length);
     for (const record of released) this.node.site.onCommit(this.node, record);

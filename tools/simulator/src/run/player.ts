@@ -93,6 +93,7 @@ export class Player {
       '@actor': (_, index) => index === actorIndex,
       '@other': (_, index) => index === (actorIndex + 1) % hosts.length,
       '@dc': ({ id, daemon }) => daemon?.node.controller.replica.seniority[0] === id,
+      '@unpromoted': ({ services }) => services.get(resource)?.isPromoted === false,
       '@owner': ({ services }) => services.get(resource) !== undefined,
     };
     const promoted =

@@ -29,7 +29,7 @@ import {
   votesOf,
 } from './scenario.ts';
 
-export const SELECTORS = ['@dc', '@owner', '@actor', '@other'];
+export const SELECTORS = ['@dc', '@owner', '@unpromoted', '@actor', '@other'];
 
 /** The IDs that the simulator uses for resources of its own. */
 const RESERVED_IDS = ['extra', 'watchdog', TICKET.service];

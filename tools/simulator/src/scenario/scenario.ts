@@ -199,7 +199,7 @@ export type Step = {
   readonly when?: Moment;
   readonly delayMs?: number;
   /**
-   * The affected node: a name, `@dc`, `@owner` (of the first resource), `@actor` (the node on which the awaited moment
+   * The affected node: a name, `@dc`, `@owner` or `@unpromoted` (for the first resource), `@actor` (the node on which the awaited moment
    * occurs) or `@other` (the node after the actor).
    */
   readonly node?: string;

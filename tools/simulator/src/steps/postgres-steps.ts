@@ -33,8 +33,9 @@ function troubleArchive({ database, step, afterward }: Target): void {
     archived.add(Math.max(lastRecord(primary.data).timeline, ...archived) + 1);
 }
 
-/** A base backup, or a clone of a standby that has kept its name, connects to the server. */
-function addGuest({ node, database, step, afterward }: Target): void {
+/** A base backup, or a clone of a standby that has kept its name, connects to the primary. */
+function addGuest({ node: chosen, database, step, afterward }: Target): void {
+  const node = database.primaries()[0]?.node ?? chosen;
   const twin = pick(
     node.random,
     database.nodes.filter((each) => each !== node),
@@ -84,7 +85,7 @@ export const POSTGRES_FAULTS: StepKinds = {
     ...drawOneOf(['hung', 'full', 'restored', 'restored'], drawLongDuration),
     suits: ({ resources }) => resources.some(({ postgres }) => postgres?.hasArchive),
   }),
-  'postgres-guest': databaseStep(4, addGuest, drawOneOf(['twin', 'twin', 'backup'])),
+  'postgres-guest': databaseStep(4, addGuest, drawOneOf(['twin', 'twin', 'backup'], drawLongDuration)),
   'bulk-load': databaseStep(12, loadData, drawOneOf(['12', '40', '100'])),
   'misconfigure-postgres': databaseStep(
     3,

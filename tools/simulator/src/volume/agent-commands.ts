@@ -1,5 +1,8 @@
 /** Checks the commands with which the volume agent overrules DRBD, at the moment when it runs them. */
+import { parseDrbdFailedDisk } from '@holdfast/drbd';
+import { wereCallsDisturbed } from '../agents/call-faults.ts';
 import { allowedNode, isConstraintStored, peerState } from './constraint.ts';
+import { FAILED_DISK_PATH } from './duties.ts';
 import type { Replica } from './replica.ts';
 import type { Writer } from './writer.ts';
 
@@ -12,6 +15,7 @@ type Pair = {
 
 /** A disk can fail between the agent's query and its command. */
 const UNNOTICED_MS = 3000;
+const QUERY_MS = 200;
 /** The agent gives up a disk that has hung this often. */
 const HANGS_MAX = 3;
 
@@ -28,6 +32,14 @@ export function findUnsafeCommand(
       return found('needless-detach', findNeedlessDetach(pair, isForced));
     case 'disconnect':
       return found('needless-detach', isForced ? findLostCopy(pair) : undefined);
+    case 'down':
+      return found('needless-detach', findAbandonedPrimary(pair));
+    case 'up':
+      return found('stale-attach', findStaleAttach(pair));
+    case '--create':
+      return found('false-constraint', findFalseClaim(pair));
+    case '--delete':
+      return found('unrecorded-write', findEarlyDeletion(pair, words.at(-1) ?? ''));
     case 'resume-io':
       return found('unrecorded-write', findEarlyResumption(pair));
     case 'primary':
@@ -49,6 +61,48 @@ function findNeedlessDetach(
   return other.status()?.disk === 'UpToDate' && isCurrent
     ? undefined
     : 'detaches the only good copy';
+}
+
+/** A stop queries DRBD immediately before it takes the copy down. */
+function findAbandonedPrimary({ own }: Pair): string | undefined {
+  const sinceMs = own.past.servesPrimarySinceMs ?? Infinity;
+  return own.host.now() - sinceMs > QUERY_MS && own.condition === 'healthy'
+    ? 'takes down the only good copy of the primary'
+    : undefined;
+}
+
+/** The metadata of a disk that has failed may still claim current data. */
+function findStaleAttach({ own, writer, isWaived }: Pair): string | undefined {
+  const record = parseDrbdFailedDisk(own.files.get(FAILED_DISK_PATH));
+  if (record === undefined || record.isAbsent === true || record.lacksMetadata === true)
+    return undefined;
+  const isBarred = allowedNode(own, 'original') === own.peer && !wereCallsDisturbed(own.host);
+  const isStale = own.image.some(Boolean) && writer.missingOn(own).length > 0;
+  return isBarred && isStale && !isWaived
+    ? 'attaches a failed disk although its peer has continued without it'
+    : undefined;
+}
+
+/** A constraint bars the peer, and lets its owner trust a disk that has failed. */
+function findFalseClaim({ own, writer, isWaived }: Pair): string | undefined {
+  if (own.status()?.disk === 'Diskless')
+    return own.host.now() - own.past.attachedAtMs > UNNOTICED_MS
+      ? 'creates a constraint although it has no disk'
+      : undefined;
+  return !isWaived && writer.missingOn(own).length > 0
+    ? 'creates a constraint although it lacks acknowledged writes'
+    : undefined;
+}
+
+/** The connection can fail at any moment, so a node with a disk keeps a constraint until it has seen DRBD afterward. */
+function findEarlyDeletion({ own, isWaived }: Pair, xpath: string): string | undefined {
+  const { name } = own.host;
+  if (isWaived || xpath.includes('-copy-')) return undefined;
+  if (!xpath.includes(`@value='${name}'`)) return "deletes its peer's constraint";
+  const isLast = allowedNode(own, 'original') === name && allowedNode(own, 'copy') !== name;
+  return isLast && own.status()?.disk === 'UpToDate'
+    ? 'deletes its constraint without keeping a copy'
+    : undefined;
 }
 
 function findLostCopy({ own, other }: Pair): string | undefined {

@@ -19,7 +19,12 @@ const TEST_READ_MS = { healthy: 1, failing: 1, slow: 4000, hanging: undefined };
 
 let agent: Perform | undefined;
 
-export function runRealAgent(run: AgentRun, replica: Replica, peer: Replica): void {
+export function runRealAgent(
+  run: AgentRun,
+  replica: Replica,
+  peer: Replica,
+  checkDuties: (result: Performed) => void,
+): void {
   const { volume } = replica.design;
   const guard: Guard = (meta, done) => {
     const CRM_meta_unguarded_peer = peer.isUnguarded ? replica.peer : '';
@@ -37,9 +42,10 @@ export function runRealAgent(run: AgentRun, replica: Replica, peer: Replica): vo
       if (volume?.isForeign === true) performLinbit(run, replica, guard, done);
       else perform(run, replica, run.op, done);
     },
-    ({ code }) => {
-      check(code);
-      updateService(run, code);
+    (result) => {
+      check(result.code);
+      if (volume?.isForeign !== true) checkDuties(result);
+      updateService(run, result.code);
       return volume === undefined ? {} : { restartParameters: ['allow_data_loss'] };
     },
   );
@@ -125,10 +131,9 @@ function execute(replica: Replica, command: Command): void {
     const { host, saves } = replica;
     if (words.includes('--discard-my-data') && !saves.isCurrent())
       host.context.report('writes-discarded', `${host.name} discards a copy that is not saved`);
-    if (program.startsWith('drbd')) {
-      replica.onAgentCommand?.(words);
-      runDrbdCommand(replica, words, exit);
-    } else if (CLUSTER_COMMANDS.includes(program)) replica.cibadmin.execute(words, isWanted, exit);
+    replica.onAgentCommand?.(words);
+    if (program.startsWith('drbd')) runDrbdCommand(replica, words, exit);
+    else if (CLUSTER_COMMANDS.includes(program)) replica.cibadmin.execute(words, isWanted, exit);
     else {
       const isRead = isTestRead && replica.condition !== 'failing';
       const stdout = isRead ? '' : runProgram(replica, command);

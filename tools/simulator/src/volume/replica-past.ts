@@ -11,6 +11,8 @@ export class ReplicaPast {
   hangs = 0;
   /** The last time at which the disk was attached. */
   attachedAtMs = 0;
+  /** The time since which a connected primary has had no other good copy than this one. */
+  servesPrimarySinceMs: number | undefined;
   /** The daemon that ran on the peer when the copies were last connected. */
   peerDaemonAtLoss: Host['daemon'];
   readonly #host: Host;
@@ -23,13 +25,15 @@ export class ReplicaPast {
     this.#peer = peer;
   }
 
-  note({ isUp, role, disk, peerRole }: DrbdState): void {
+  note({ isUp, role, disk, peerRole, peerDisk }: DrbdState): void {
     const last = this.#last;
     this.#roleChanges += Number(last.role !== role);
     this.diskSequence += Number(last.isUp !== isUp);
     this.isRenamed &&= isUp;
     if (last.disk !== 'Diskless') this.attachedAtMs = this.#host.now();
     if (last.peerRole !== 'Unknown') this.peerDaemonAtLoss = this.#peer.daemon;
+    const isServing = disk === 'UpToDate' && peerRole === 'Primary' && peerDisk !== 'UpToDate';
+    this.servesPrimarySinceMs = isServing ? (this.servesPrimarySinceMs ?? this.#host.now()) : undefined;
     this.#last = { isUp, role, disk, peerRole };
   }
 

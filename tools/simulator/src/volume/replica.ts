@@ -118,6 +118,10 @@ export class Replica {
     return this.#kernel.handlers.isFencing;
   }
 
+  hasFencingPolicy(): boolean {
+    return this.#kernel.state.fencing !== 'dont-care';
+  }
+
   activateFencing(): void {
     this.#step({ kind: 'set-fencing', fencing: 'resource-and-stonith' });
   }

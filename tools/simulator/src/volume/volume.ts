@@ -3,10 +3,12 @@ import { isDrbdUpToDate } from '@holdfast/drbd';
 import { type DrbdMessage, synchronizedMetadata } from '@holdfast/simulated-drbd';
 import type { AgentRun, World } from '@holdfast/world';
 import { repairCalls } from '../agents/call-faults.ts';
+import { Duties } from '../agents/duties.ts';
 import type { Waivers } from '../run/waivers.ts';
 import { type ClusterDesign, primitivesOf, type ResourceDesign } from '../scenario/scenario.ts';
 import { findUnsafeCommand } from './agent-commands.ts';
 import { allowedNode, deleteWords } from './constraint.ts';
+import { type Copy, isVolumeMonitorExcused, VOLUME_DUTIES } from './duties.ts';
 import { runRealAgent } from './real-agent.ts';
 import { Replica } from './replica.ts';
 import { agentStatusOf } from './status.ts';
@@ -49,6 +51,7 @@ export class Volume {
   readonly user: string;
   isRepaired = false;
   readonly #parts: VolumeParts;
+  readonly #duties = new Map<Replica, Duties<Copy>>();
 
   constructor(parts: VolumeParts, design: ResourceDesign) {
     const { world, cluster } = parts;
@@ -85,7 +88,7 @@ export class Volume {
     world.agentModels.set(design.id, (run) => {
       const replica = this.replicaOn(run.machine.name);
       if (world.retired.some((old) => old === run.machine)) world.serviceModel(run);
-      else runRealAgent(run, replica, this.replicaOn(replica.peer));
+      else runRealAgent(run, replica, this.replicaOn(replica.peer), this.#dutiesOf(replica).watch(run));
     });
     world.on('service-promoted', ({ resource }) => {
       if (resource === design.id) this.checkPrimary();
@@ -175,6 +178,13 @@ export class Volume {
         'unrecorded-write',
         `${name} writes alone, but no constraint keeps ${replica.peer} from being promoted`,
       );
+  }
+
+  #dutiesOf(own: Replica): Duties<Copy> {
+    return this.#duties.getOrInsertComputed(own, () => {
+      const copy = { host: own.host, own, writer: this.writer, isWaived: this.#isWaived.bind(this) };
+      return new Duties(copy, VOLUME_DUTIES, isVolumeMonitorExcused);
+    });
   }
 
   #checkCommand(own: Replica, words: readonly string[]): void {

@@ -1,0 +1,79 @@
+/**
+ * Checks that the monitors of a real agent do their work while the situation calls for it. The checks after the final
+ * repair cannot see such an omission, because the repair has removed the situation.
+ */
+import type { Performed } from '@holdfast/agent';
+import { attributeRecords } from '@holdfast/attributes';
+import { OCF } from '@holdfast/base';
+import { attributesHere } from '@holdfast/controller';
+import type { AgentRun, Host } from '@holdfast/world';
+import { areCallsDisturbed } from './call-faults.ts';
+
+export type Duty<Place> = {
+  readonly checker: string;
+  /** Describes the omission, as a clause that follows the name of the node. */
+  readonly omission: string;
+  /** The number of consecutive monitors, and the time, that the agent may need. The defaults are 1 and 0. */
+  readonly monitors?: number;
+  readonly withinMs?: number;
+  /** Evaluated before and after each monitor. */
+  readonly applies: (place: Place) => boolean;
+  readonly isDone: (place: Place) => boolean;
+};
+
+export const RUNNING_CODES: readonly number[] = [
+  ...[OCF.ok, OCF.promoted, OCF.degraded, OCF.promotedDegraded],
+];
+
+/** Returns the value that the host's daemon has for one of its own transient attributes. */
+export function ownAttribute({ daemon, name }: Host, attribute: string): string | undefined {
+  const all = daemon === undefined ? [] : attributeRecords(attributesHere(daemon.node.controller));
+  return all.find((each) => each.name === attribute)?.values[name];
+}
+
+export function hasPromotionScore(host: Host, resource: string): boolean {
+  return Number(ownAttribute(host, `master-${resource}`)) > 0;
+}
+
+export class Duties<Place extends { readonly host: Host }> {
+  readonly #place: Place;
+  readonly #duties: readonly Duty<Place>[];
+  readonly #isExcused: (result: Performed) => boolean;
+  #neglected = new Map<Duty<Place>, { readonly monitors: number; readonly sinceMs: number }>();
+
+  /** `isExcused` returns true for the result of a monitor that could not finish its work. */
+  constructor(
+    place: Place,
+    duties: readonly Duty<Place>[],
+    isExcused: (result: Performed) => boolean,
+  ) {
+    this.#place = place;
+    this.#duties = duties;
+    this.#isExcused = isExcused;
+  }
+
+  /** Call this when an operation starts. Returns the check of its result. */
+  watch({ op }: AgentRun): (result: Performed) => void {
+    if (op.task === 'notify') return () => undefined;
+    const place = this.#place;
+    const { host } = place;
+    const before = this.#neglected;
+    const sinceMs = host.now();
+    const view = host.daemon?.node.controller.view;
+    const isCalm = (): boolean => host.daemon?.isCurrent() === true && !areCallsDisturbed(host);
+    const due = op.intervalMs > 0 && isCalm() ? this.#duties.filter((d) => d.applies(place)) : [];
+    this.#neglected = new Map();
+    return (result) => {
+      const isSameView = host.daemon?.node.controller.view === view;
+      if (!isCalm() || !isSameView || !RUNNING_CODES.includes(result.code)) return;
+      for (const duty of this.#isExcused(result) ? [] : due) {
+        if (!duty.applies(place) || duty.isDone(place)) continue;
+        const past = before.get(duty) ?? { monitors: 0, sinceMs };
+        const monitors = past.monitors + 1;
+        this.#neglected.set(duty, { ...past, monitors });
+        if (monitors >= (duty.monitors ?? 1) && sinceMs - past.sinceMs >= (duty.withinMs ?? 0))
+          host.context.report(duty.checker, `${host.name} ${duty.omission}`);
+      }
+    };
+  }
+}

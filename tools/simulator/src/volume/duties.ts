@@ -1,0 +1,127 @@
+/**
+ * The duties of the volume agent's monitor.
+ *
+ * - `false-score`, `missing-score`: a copy that the cluster may promote has every acknowledged write and a usable disk,
+ *   and a copy that is in sync has a score.
+ * - `unrecorded-write`: a lost disk is recorded on both nodes, and the kernel has the fencing policy.
+ * - `stale-record`: a copy that is in sync keeps no constraint and no record or report of a failed disk.
+ * - `writes-blocked`: I/O is resumed once the peer is a member or confirmed down.
+ */
+import type { Performed } from '@holdfast/agent';
+import { drbdFailedDiskPath } from '@holdfast/drbd';
+import type { Host } from '@holdfast/world';
+import { type Duty, hasPromotionScore, ownAttribute } from '../agents/duties.ts';
+import { allowedNode, DRBD_RESOURCE, peerState, YIELD_PATH } from './constraint.ts';
+import type { Replica } from './replica.ts';
+import type { Writer } from './writer.ts';
+
+export type Copy = {
+  readonly host: Host;
+  readonly own: Replica;
+  readonly writer: Writer;
+  readonly isWaived: () => boolean;
+};
+
+export const FAILED_DISK_PATH = drbdFailedDiskPath(DRBD_RESOURCE);
+
+export function isVolumeMonitorExcused({ warnings = [] }: Performed): boolean {
+  return warnings.some(({ code }) => /^(recovery|monitor-unknown|configuration-)/.test(code));
+}
+
+function hasScore({ host, own }: Copy): boolean {
+  return hasPromotionScore(host, own.design.id);
+}
+
+function lacksScore(copy: Copy): boolean {
+  return !hasScore(copy);
+}
+
+function ownerOf({ own }: Copy): string | undefined {
+  return allowedNode(own, 'original') ?? allowedNode(own, 'copy');
+}
+
+function isHealthy({ own }: Copy): boolean {
+  return own.isInSync() && own.condition === 'healthy' && own.status()?.io.upperPending === 0;
+}
+
+function hasHandler({ own }: Copy): boolean {
+  return own.conf.hasHandler('fence') && own.conf.policy() !== 'dont-care';
+}
+
+export const VOLUME_DUTIES: readonly Duty<Copy>[] = [
+  {
+    checker: 'false-score',
+    omission: 'may be promoted, but lacks acknowledged writes',
+    applies: (copy) =>
+      !copy.isWaived() &&
+      copy.own.status()?.role === 'Secondary' &&
+      ownerOf(copy) !== copy.own.peer &&
+      copy.writer.missingOn(copy.own).length > 0,
+    isDone: lacksScore,
+  },
+  {
+    checker: 'false-score',
+    omission: 'has a promotion score without a usable disk',
+    applies: ({ own }) => ['Diskless', 'Inconsistent'].includes(own.status()?.disk ?? 'Diskless'),
+    isDone: lacksScore,
+  },
+  {
+    checker: 'missing-score',
+    omission: 'is in sync, but has no promotion score',
+    monitors: 2,
+    applies: isHealthy,
+    isDone: hasScore,
+  },
+  {
+    checker: 'unrecorded-write',
+    omission: "creates no constraint although its peer's disk is lost",
+    applies: (copy) => {
+      const { disk, peerDisk } = copy.own.status() ?? {};
+      return disk === 'UpToDate' && peerDisk === 'Diskless' && hasHandler(copy);
+    },
+    isDone: (copy) => ownerOf(copy) !== undefined,
+  },
+  {
+    checker: 'unrecorded-write',
+    omission: 'does not record that its disk is lost',
+    monitors: 2,
+    applies: ({ own }) => own.status()?.disk === 'Diskless',
+    isDone: ({ own }) => own.files.has(FAILED_DISK_PATH),
+  },
+  {
+    checker: 'unrecorded-write',
+    omission: 'does not activate the fencing policy of drbd.conf',
+    monitors: 2,
+    applies: (copy) => isHealthy(copy) && hasHandler(copy),
+    isDone: ({ own }) => own.hasFencingPolicy(),
+  },
+  {
+    checker: 'stale-record',
+    omission: 'is in sync, but keeps its constraint',
+    monitors: 2,
+    applies: (copy) => isHealthy(copy) && hasHandler(copy),
+    isDone: (copy) => ownerOf(copy) !== copy.host.name,
+  },
+  {
+    checker: 'stale-record',
+    omission: 'is in sync, but still reports a bad disk',
+    monitors: 2,
+    applies: isHealthy,
+    isDone: ({ host, own }) =>
+      !own.files.has(FAILED_DISK_PATH) &&
+      ownAttribute(host, `volume-${own.design.id}-disk-superseded`) === undefined &&
+      (ownAttribute(host, `volume-${own.design.id}-disk`) ?? 'working') === 'working',
+  },
+  {
+    checker: 'writes-blocked',
+    omission: 'does not resume I/O although the state of its peer is known',
+    monitors: 2,
+    applies: (copy) => {
+      const { role, disk, peerRole } = copy.own.status() ?? {};
+      const isAlone = role === 'Primary' && disk === 'UpToDate' && peerRole === 'Unknown';
+      const isKnown = peerState(copy.host, copy.own.peer) !== undefined;
+      return isAlone && isKnown && hasHandler(copy) && !copy.own.files.has(YIELD_PATH);
+    },
+    isDone: ({ own }) => own.status()?.isSuspended !== true,
+  },
+];

@@ -139,15 +139,18 @@ testEachVersion(
   },
 );
 
-testEachVersion('a disconnected primary without a disk does not bar its peer', async (t, version) => {
-  const node = primary(version);
-  node.host.nodeAttributes.set('master-disk', new Map([['hatwo', '10000']]));
-  node.drbd.setDisk('haone', 'failing');
-  node.drbd.cutLink();
-  await node.monitor();
-  t.match(node.drbd.status('haone'), { role: 'Primary', disk: 'Diskless' });
-  t.same(node.constraints(), []);
-});
+testEachVersion(
+  'a disconnected primary without a disk does not bar its peer',
+  async (t, version) => {
+    const node = primary(version);
+    node.host.nodeAttributes.set('master-disk', new Map([['hatwo', '10000']]));
+    node.drbd.setDisk('haone', 'failing');
+    node.drbd.cutLink();
+    await node.monitor();
+    t.match(node.drbd.status('haone'), { role: 'Primary', disk: 'Diskless' });
+    t.same(node.constraints(), []);
+  },
+);
 
 testEachVersion('a notification resumes I/O, but a probe changes nothing', async (t, version) => {
   const node = primary(version);

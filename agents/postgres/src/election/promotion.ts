@@ -27,7 +27,11 @@ import { createPostgresSlots } from '../slots/slots.ts';
 import { stopSlotSynchronization } from '../slots/standby-slots.ts';
 import { launchPostgresStandby } from '../standby.ts';
 import { describePostgresObstacle, notePostgresPrimary, readPostgresStanding } from './standing.ts';
-import { applyInitialStandbyNames, initialStandbyNames } from '../replication/strict.ts';
+import {
+  applyInitialStandbyNames,
+  enforceStrictCommits,
+  initialStandbyNames,
+} from '../replication/strict.ts';
 import { guardPostgresAgainstUnit } from '../server/units.ts';
 import { isNewerWalPosition } from '@holdfast/base/postgres-wal';
 import { type PostgresWorld, warnOnError } from '../world.ts';
@@ -51,6 +55,7 @@ export async function promotePostgres(world: PostgresWorld): Promise<Outcome> {
   }
   const { server, facts, view } = checked.value;
   await notePossiblePostgresLoss(world);
+  await enforceStrictCommits(world, server);
   await applyInitialStandbyNames(world, server, facts);
   const others = [...view.states.keys()].filter((node) => node !== world.node);
   const [unclean] = await Promise.all([

@@ -1,4 +1,5 @@
 /** Strict synchronous mode, in which no commit is acknowledged while only one server has it. */
+import { isDurableCommitSetting, readPostgresConfiguration } from '../server/configuration.ts';
 import { type PostgresFacts, requirePostgresFacts } from '../server/facts.ts';
 import { changePostgresSettings, type PostgresProcess } from '../server/query.ts';
 import { pollPostgres } from '../server/server.ts';
@@ -25,6 +26,20 @@ export async function applyInitialStandbyNames(
     (await requirePostgresFacts(world, server)).standbyNames === names;
   if (world.settings.isStrict && !(await pollPostgres(world, RELOAD_MS, isApplied)))
     throw new Error('the server does not apply synchronous_standby_names; see its log');
+}
+
+/**
+ * A standby that a systemd unit has started lacks the agent's `synchronous_commit`. After its promotion, it would
+ * acknowledge commits alone until the first monitor.
+ */
+export async function enforceStrictCommits(
+  world: PostgresWorld,
+  server: PostgresProcess,
+): Promise<void> {
+  if (!world.settings.isStrict) return;
+  const { synchronousCommit } = await readPostgresConfiguration(world, server);
+  if (!isDurableCommitSetting(synchronousCommit))
+    await changePostgresSettings(world, server, { synchronous_commit: 'on' });
 }
 
 export function warnOfStrictMode(world: PostgresWorld, { standbys }: PostgresFacts): void {

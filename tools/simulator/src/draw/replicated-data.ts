@@ -23,7 +23,17 @@ type Drawn = Omit<Scenario, 'seed' | 'level'>;
 const RESUME_POLICIES = ['safe', 'always', 'never', 'safe'];
 const STORAGE_KINDS = Object.keys({ ...POSTGRES_FAULTS, ...POSTGRES_ACTIONS, ...VOLUME_FAULTS });
 const DISK_KINDS: ReadonlySet<string> = new Set(['volume-disk', 'postgres-disk']);
+/** Enough for two monitors to see a fault. */
+const FAULT_MS_MIN = 15_000;
+const OUTAGE_MS: readonly Range[] = [
+  [8000, 15_000],
+  [8000, 25_000],
+  [25_000, 45_000],
+];
 const OUTAGES = [
+  'cut-replication',
+  'cut-replication',
+  'unplug',
   'unplug',
   'unplug',
   'blackout',
@@ -83,7 +93,7 @@ function withSteps(random: Prng, cluster: ClusterDesign, turn: number): Drawn {
   const isFocused = random.chance(3, 4);
   const stretch = pick(random, [1, 2, 3]);
   // Each node needs about a minute to run alone.
-  const shortMs: Range = [mayDiverge(cluster) ? 120_000 : 60_000, 150_000];
+  const shortMs: Range = [mayDiverge(cluster) ? 120_000 : 90_000, 150_000];
   const lengthMs = drawFrom(random, shortMs, shortMs, [150_000, 300_000]);
   const isCareful = random.chance(1, 2);
   const isAllowed = (kind: string): boolean =>
@@ -96,9 +106,10 @@ function withSteps(random: Prng, cluster: ClusterDesign, turn: number): Drawn {
     isAllowed: (kind) => isAllowed(kind) && (!isFocused || DATA_KINDS.has(kind)),
     isAdministration: random.chance(1, 4),
   }).map((step) => ({ ...step, atMs: stretch * step.atMs }));
+  const isPaced = random.chance(3, 5);
   const all = [
-    ...(random.chance(mayDiverge(cluster) ? 1 : 2, 3) ? steps : []),
-    ...drawIncidents(drawing, lengthMs, isAllowed),
+    ...(!isPaced && random.chance(2, 3) ? steps : []),
+    ...drawIncidents(drawing, { lengthMs, isPaced }, isAllowed),
   ];
   const ordered = all.filter(({ atMs }) => atMs < lengthMs).sort((a, b) => a.atMs - b.atMs);
   return { cluster, lengthMs, steps: ordered };
@@ -106,11 +117,12 @@ function withSteps(random: Prng, cluster: ClusterDesign, turn: number): Drawn {
 
 /**
  * Stale data does harm only if the current copy then disappears. Each incident is therefore some steps of the storage,
- * usually followed by a long outage, during which an administrator may override quorum.
+ * usually followed by an outage, during which an administrator may override quorum. Most decisions of an agent need
+ * two good copies, so a paced incident ends with its outage, and the copies get time to catch up.
  */
 function drawIncidents(
   drawing: Drawing,
-  lengthMs: number,
+  { lengthMs, isPaced }: { readonly lengthMs: number; readonly isPaced: boolean },
   isAllowed: (kind: string) => boolean,
 ): readonly Step[] {
   const { random, cluster } = drawing;
@@ -119,25 +131,36 @@ function drawIncidents(
   );
   const outages = OUTAGES.filter(isAllowed);
   const steps: Step[] = [];
-  for (let atMs = between(random, 0, 25_000); atMs < lengthMs;) {
+  for (let atMs = between(random, isPaced ? 10_000 : 0, 18_000); atMs < lengthMs;) {
     // Copies diverge only if each can be promoted, which most faults of the storage prevent.
     const isDiverging = mayDiverge(cluster) && random.chance(steps.length === 0 ? 3 : 1, 4);
-    if (!isDiverging) {
-      const faults = drawStorageSteps(drawing, kinds, atMs);
-      steps.push(...faults);
-      if (random.chance(1, 4)) steps.push(drawPeerOutage(drawing, atMs));
-      atMs = (faults.at(-1) as Step).atMs + drawFrom(random, [0, 3000], [3000, 25_000]);
-      if (random.chance(1, 2)) continue;
+    const hasFaults = !isDiverging && random.chance(isPaced ? 2 : 3, 3);
+    const faults = hasFaults ? drawStorageSteps(drawing, kinds, atMs) : [];
+    if (hasFaults)
+      atMs = (faults.at(-1) as Step).atMs + drawFrom(random, [0, 3000], [3000, 20_000]);
+    if (!hasFaults || random.chance(2, 3)) {
+      const forMs = isDiverging ? between(random, 30_000, 45_000) : drawFrom(random, ...OUTAGE_MS);
+      const kind = isDiverging ? 'unplug' : pick(random, outages);
+      const outage = { ...drawStep(drawing, kind, atMs, '@owner'), forMs };
+      const sequels = drawSequels(drawing, outage, isDiverging ? [] : kinds, isAllowed);
+      steps.push(outage, ...sequels);
+      const last = sequels.find((step) => step.kind === 'swap-power') ?? outage;
+      atMs = last.atMs + (last.forMs ?? forMs);
     }
-    const forMs = between(random, isDiverging ? 30_000 : 10_000, 45_000);
-    const kind = isDiverging ? 'unplug' : pick(random, outages);
-    const outage = { ...drawStep(drawing, kind, atMs, '@owner'), forMs };
-    const sequels = drawSequels(drawing, outage, isDiverging ? [] : kinds, isAllowed);
-    steps.push(outage, ...sequels);
-    const last = sequels.find((step) => step.kind === 'swap-power') ?? outage;
-    atMs = last.atMs + (last.forMs ?? forMs) + drawFrom(random, [0, 10_000], [10_000, 30_000]);
+    steps.push(...faults.map((step) => (isPaced ? endingBy(step, atMs) : step)));
+    if (isPaced && isAllowed('replace-disk'))
+      steps.push(drawStep(drawing, 'replace-disk', atMs + between(random, 5000, 15_000), '@owner'));
+    atMs += between(random, isPaced ? 15_000 : 0, 22_000);
   }
   return steps;
+}
+
+/** An unreliable disk has no effect unless it lasts for minutes. */
+function endingBy(step: Step, endMs: number): Step {
+  const { kind, atMs, forMs } = step;
+  return forMs === undefined || kind === 'unreliable-disk'
+    ? step
+    : { ...step, forMs: Math.min(forMs, Math.max(FAULT_MS_MIN, endMs - atMs)) };
 }
 
 /** Draws what happens during an outage and at its end. `kinds` are the steps that may hit the returning node. */
@@ -176,10 +199,12 @@ function drawStorageSteps(drawing: Drawing, kinds: readonly string[], fromMs: nu
   const disks = kinds.filter((kind) => DISK_KINDS.has(kind));
   const pool = disks.length > 0 && random.chance(1, 4) ? disks : kinds;
   const first = random.chance(1, 4) ? 'cut-replication' : pick(random, pool);
-  const fault = drawStep(drawing, first, fromMs, '@owner');
-  const isRepeated = first !== 'cut-replication' && random.chance(1, 2);
+  const drawn = drawStep(drawing, first, fromMs, '@owner');
+  const fault = random.chance(1, 2) ? { ...drawn, node: '@owner' } : drawn;
+  const isRepeated = first !== 'cut-replication' && random.chance(1, 3);
   const steps = isRepeated ? [...onTwoNodes(drawing, fault)] : [fault];
-  for (let atMs = fromMs; random.chance(2, 3);) {
+  if (random.chance(DISK_KINDS.has(first) ? 4 : 1, 6)) steps.push(drawPeerOutage(drawing, fromMs));
+  for (let atMs = fromMs; random.chance(1, 2);) {
     atMs += between(random, 0, 3000);
     steps.push(drawStep(drawing, pick(random, kinds), atMs, '@owner'));
   }

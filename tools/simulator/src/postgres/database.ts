@@ -60,7 +60,9 @@ export class Database implements Site {
     this.subscriber = design.hasSubscriber === true ? new Subscriber() : undefined;
     this.nodes = world.hosts.map((host) => new NodeOf<Server>(this, host));
     this.ledger = new Ledger(this, stage);
-    this.#agents = new Map(this.nodes.map((node) => [node.host.name, new RealAgent(node, this.ledger)]));
+    this.#agents = new Map(
+      this.nodes.map((node) => [node.host.name, new RealAgent(node, this.ledger)]),
+    );
     this.#operator = operator;
     this.#random = world.random('postgres');
     world.agentModels.set(resource, (run) => {

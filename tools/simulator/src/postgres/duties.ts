@@ -60,7 +60,11 @@ function standbyOf({ node: { server } }: Instance): Server | undefined {
 function primaryOf(instance: Instance): Server | undefined {
   const { host, node, ledger } = instance;
   const isPromoted = host.services.get(node.site.resource)?.isPromoted === true;
-  const isBound = isPromoted && ledger.isSupervised() && ledger.isSynchronous() && stateOf(instance, host.name) === 'complete';
+  const isBound =
+    isPromoted &&
+    ledger.isSupervised() &&
+    ledger.isSynchronous() &&
+    stateOf(instance, host.name) === 'complete';
   return isBound && node.server?.isWritable() === true ? node.server : undefined;
 }
 
@@ -75,7 +79,10 @@ function mayTakeOver(instance: Instance): boolean {
   if (stateOf(instance, host.name) !== 'complete' || ledger.isLacking(node)) return false;
   const others = node.site.nodes.filter((each) => each !== node);
   const isAlone = others.every((each) => peerState(host, each.host.name) === 'down');
-  return standby.receiver?.sender.isWritable() === true || (isAlone && ledger.isSynchronous() && instance.follower === standby);
+  return (
+    standby.receiver?.sender.isWritable() === true ||
+    (isAlone && ledger.isSynchronous() && instance.follower === standby)
+  );
 }
 
 function waitsForLostStandby(instance: Instance): boolean {
@@ -176,7 +183,8 @@ export const POSTGRES_DUTIES: readonly Duty<Instance>[] = [
   },
   {
     checker: 'false-result',
-    omission: 'passes the monitor as a primary that cannot write, although a standby could take over',
+    omission:
+      'passes the monitor as a primary that cannot write, although a standby could take over',
     withinMs: DISK_TEST_MS,
     applies: (each) =>
       each.node.server?.isStandby === false &&

@@ -143,7 +143,8 @@ export class Ledger {
     if (server?.isWritable() !== true || server.settings['listen_addresses'] === '') return;
     if (!this.isSynchronous() || this.mayLose()) return;
     const { count, names } = server.awaitedStandbys();
-    const isNode = (name: string): boolean => this.#site.nodes.some(({ host }) => host.name === name);
+    const isNode = (name: string): boolean =>
+      this.#site.nodes.some(({ host }) => host.name === name);
     // The agent blocks all commits with a name that no node has.
     if (count > names.filter(isNode).length) return;
     for (const node of this.#site.nodes)

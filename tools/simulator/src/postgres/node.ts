@@ -26,7 +26,9 @@ export type SiteOf<Server> = {
   readonly archived: Set<number>;
   /** With `hung`, `restore_command` does not finish, and with `full`, `archive_command` fails. */
   archiveFault: string | undefined;
-  readonly subscriber: { isConnected: boolean; received: WalRecord | undefined; isAheadOf(server: Server): boolean } | undefined;
+  readonly subscriber:
+    | { isConnected: boolean; received: WalRecord | undefined; isAheadOf(server: Server): boolean }
+    | undefined;
   readonly nextSerial: () => number;
   readonly onPrimary: (node: NodeOf<Server>) => void;
   readonly onReload: (node: NodeOf<Server>) => void;

@@ -85,7 +85,11 @@ export const POSTGRES_FAULTS: StepKinds = {
     ...drawOneOf(['hung', 'full', 'restored', 'restored'], drawLongDuration),
     suits: ({ resources }) => resources.some(({ postgres }) => postgres?.hasArchive),
   }),
-  'postgres-guest': databaseStep(4, addGuest, drawOneOf(['twin', 'twin', 'backup'], drawLongDuration)),
+  'postgres-guest': databaseStep(
+    4,
+    addGuest,
+    drawOneOf(['twin', 'twin', 'backup'], drawLongDuration),
+  ),
   'bulk-load': databaseStep(12, loadData, drawOneOf(['12', '40', '100'])),
   'misconfigure-postgres': databaseStep(
     3,

@@ -84,6 +84,17 @@ function makeUnreliable({ world, host, replica, step }: Target): void {
   turn();
 }
 
+/** An administrator first corrects any other problem of the node. */
+function replaceDisks({ world }: Target): void {
+  const volume = volumeOf(world);
+  for (const replica of volume.replicas) {
+    const { condition, deviceError, conf, host } = replica;
+    const isSound = condition === 'healthy' && (deviceError ?? conf.error) === undefined;
+    if (isSound && !host.isFrozen() && volume.replicaOn(replica.peer).condition === 'healthy')
+      volume.replaceLostDisk(replica);
+  }
+}
+
 function editConf({ replica: { conf }, step, afterward }: Target): void {
   conf.error = CONF_ERRORS.find((each) => each === step.value);
   afterward(() => (conf.error = undefined));
@@ -176,6 +187,7 @@ export const VOLUME_FAULTS: StepKinds = {
     suits: hasOwnVolume,
     draw: ({ random }) => ({ forMs: between(random, 200_000, 300_000) }),
   }),
+  'replace-disk': volumeStep(6, [''], replaceDisks, { suits: hasOwnVolume }),
   'hide-device': volumeStep(8, Object.keys(DEVICE_ERRORS), hideDevice, { suits: hasOwnVolume }),
   'edit-drbd-conf': volumeStep(10, CONF_ERRORS, editConf),
   'revert-drbd-conf': volumeStep(16, ['no-fencing', 'no-fencing', 'no-unfence'], revertConf),

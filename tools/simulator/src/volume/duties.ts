@@ -18,6 +18,7 @@ import type { Writer } from './writer.ts';
 export type Copy = {
   readonly host: Host;
   readonly own: Replica;
+  readonly other: Replica;
   readonly writer: Writer;
   readonly isWaived: () => boolean;
 };
@@ -63,6 +64,18 @@ export const VOLUME_DUTIES: readonly Duty<Copy>[] = [
     checker: 'false-score',
     omission: 'has a promotion score without a usable disk',
     applies: ({ own }) => ['Diskless', 'Inconsistent'].includes(own.status()?.disk ?? 'Diskless'),
+    isDone: lacksScore,
+  },
+  {
+    checker: 'false-score',
+    omission: 'has a promotion score, but has not compared its copy with that of its working peer',
+    monitors: 2,
+    applies: ({ host, own, other, isWaived }) =>
+      ['Consistent', 'Outdated'].includes(own.status()?.disk ?? '') &&
+      peerState(host, own.peer) === 'member' &&
+      other.seemsCurrent() &&
+      !other.files.has(FAILED_DISK_PATH) &&
+      !isWaived(),
     isDone: lacksScore,
   },
   {

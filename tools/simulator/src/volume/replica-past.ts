@@ -9,6 +9,7 @@ export class ReplicaPast {
   /** Changes whenever the DRBD device is created. */
   diskSequence = 0;
   hangs = 0;
+  hasFailed = false;
   /** The last time at which the disk was attached. */
   attachedAtMs = 0;
   /** The time since which a connected primary has had no other good copy than this one. */
@@ -33,7 +34,9 @@ export class ReplicaPast {
     if (last.disk !== 'Diskless') this.attachedAtMs = this.#host.now();
     if (last.peerRole !== 'Unknown') this.peerDaemonAtLoss = this.#peer.daemon;
     const isServing = disk === 'UpToDate' && peerRole === 'Primary' && peerDisk !== 'UpToDate';
-    this.servesPrimarySinceMs = isServing ? (this.servesPrimarySinceMs ?? this.#host.now()) : undefined;
+    this.servesPrimarySinceMs = isServing
+      ? (this.servesPrimarySinceMs ?? this.#host.now())
+      : undefined;
     this.#last = { isUp, role, disk, peerRole };
   }
 

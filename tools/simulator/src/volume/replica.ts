@@ -69,7 +69,6 @@ export class Replica {
   /** Whether the last guard of a foreign volume has warned that it is unsafe. */
   isUnguarded = false;
   readonly past: ReplicaPast;
-  #hasFailed = false;
   #hasBeenHealthy = true;
   #condition: DiskCondition = 'healthy';
   readonly #parts: ReplicaParts;
@@ -158,7 +157,7 @@ export class Replica {
     this.#condition = condition;
     this.#hasBeenHealthy &&= condition === 'slow' || condition === 'healthy';
     this.past.hangs += Number(condition === 'hanging');
-    this.#hasFailed ||= condition === 'failing';
+    this.past.hasFailed ||= condition === 'failing';
     this.#step({ kind: 'disk', condition });
   }
 
@@ -166,7 +165,7 @@ export class Replica {
   mayBeBehind(): boolean {
     const allowed = allowedNode(this, 'original');
     if (!this.#metadata.wasUpToDate) return true;
-    return allowed === undefined ? this.#hasFailed : allowed === this.peer;
+    return allowed === undefined ? this.past.hasFailed : allowed === this.peer;
   }
 
   /** Returns true if nothing on this disk shows that it may lack writes. */

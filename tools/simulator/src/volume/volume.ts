@@ -7,8 +7,8 @@ import { Duties } from '../agents/duties.ts';
 import type { Waivers } from '../run/waivers.ts';
 import { type ClusterDesign, primitivesOf, type ResourceDesign } from '../scenario/scenario.ts';
 import { findUnsafeCommand } from './agent-commands.ts';
-import { allowedNode, deleteWords } from './constraint.ts';
-import { type Copy, isVolumeMonitorExcused, VOLUME_DUTIES } from './duties.ts';
+import { allowedNode, deleteWords, isConstraintStored } from './constraint.ts';
+import { type Copy, FAILED_DISK_PATH, isVolumeMonitorExcused, VOLUME_DUTIES } from './duties.ts';
 import { runRealAgent } from './real-agent.ts';
 import { Replica } from './replica.ts';
 import { agentStatusOf } from './status.ts';
@@ -88,8 +88,15 @@ export class Volume {
     world.agentModels.set(design.id, (run) => {
       const replica = this.replicaOn(run.machine.name);
       if (world.retired.some((old) => old === run.machine)) world.serviceModel(run);
-      else runRealAgent(run, replica, this.replicaOn(replica.peer), this.#dutiesOf(replica).watch(run));
+      else
+        runRealAgent(
+          run,
+          replica,
+          this.replicaOn(replica.peer),
+          this.#dutiesOf(replica).watch(run),
+        );
     });
+    world.on('powered-off', this.#waiveUnrecordedFailure.bind(this));
     world.on('service-promoted', ({ resource }) => {
       if (resource === design.id) this.checkPrimary();
     });
@@ -147,7 +154,7 @@ export class Volume {
     return undefined;
   }
 
-  /** Makes the disks work again. An operator then replaces a lost disk whenever its peer is an up-to-date primary. */
+  /** Makes the disks work again. An operator then keeps replacing the lost ones. */
   repair(): void {
     if (this.replicas[0]?.design.hasDiskSteps !== true) return;
     this.isRepaired = true;
@@ -158,12 +165,17 @@ export class Volume {
       replica.deviceError = undefined;
       replica.past.isRenamed = false;
       repairCalls(replica.host);
-      const { role, disk } = this.replicaOn(replica.peer).status() ?? {};
-      const isRunning = replica.host.services.get(replica.design.id)?.isHealthy === true;
-      const isLost = isRunning && (replica.status()?.disk ?? 'Diskless') === 'Diskless';
-      if (isLost && role === 'Primary' && disk === 'UpToDate') replica.replaceDisk();
+      this.replaceLostDisk(replica);
     }
     this.#parts.world.queue.after(REPAIR_EVERY_MS, this.repair.bind(this));
+  }
+
+  /** Replaces the replica's disk if it is lost and the peer is an up-to-date primary. */
+  replaceLostDisk(replica: Replica): void {
+    const { role, disk } = this.replicaOn(replica.peer).status() ?? {};
+    const isRunning = replica.host.services.get(replica.design.id)?.isHealthy === true;
+    const isLost = isRunning && (replica.status()?.disk ?? 'Diskless') === 'Diskless';
+    if (isLost && role === 'Primary' && disk === 'UpToDate') replica.replaceDisk();
   }
 
   /** Checks that the cluster knows of every write that a seemingly current copy lacks. */
@@ -180,9 +192,27 @@ export class Volume {
       );
   }
 
+  /** The manual names this risk: a blackout follows the failure of a disk before any monitor has recorded it. */
+  #waiveUnrecordedFailure(): void {
+    if (this.replicas.some((each) => each.status() !== undefined)) return;
+    const isUnrecorded = (own: Replica): boolean =>
+      own.past.hasFailed &&
+      this.writer.missingOn(own).length > 0 &&
+      !own.files.has(FAILED_DISK_PATH) &&
+      !isConstraintStored(this.replicaOn(own.peer), own.peer);
+    if (this.replicas.some(isUnrecorded))
+      this.#parts.waivers.waive('one-quorum', 'a blackout has followed an unrecorded disk failure');
+  }
+
   #dutiesOf(own: Replica): Duties<Copy> {
     return this.#duties.getOrInsertComputed(own, () => {
-      const copy = { host: own.host, own, writer: this.writer, isWaived: this.#isWaived.bind(this) };
+      const copy = {
+        host: own.host,
+        own,
+        other: this.replicaOn(own.peer),
+        writer: this.writer,
+        isWaived: this.#isWaived.bind(this),
+      };
       return new Duties(copy, VOLUME_DUTIES, isVolumeMonitorExcused);
     });
   }

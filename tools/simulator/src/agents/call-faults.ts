@@ -7,10 +7,11 @@ export type CallKind = 'cluster' | 'programs' | 'queries' | 'files';
 /** A call that fails `after` its effect has changed something, but the agent cannot know that. */
 export type CallFailure = 'before' | 'after' | 'hangs';
 
-type Caller = { readonly random: Prng };
+type Caller = { readonly random: Prng; now(): number };
 type Fault = { readonly kind: string; readonly perTen: number; isOver: boolean };
 
 const faults = new WeakMap<Caller, Fault>();
+const failedAtMs = new WeakMap<Caller, number>();
 
 /** `value` is a kind of call and the number of failures in ten calls, such as `cluster:3`. Returns the repair. */
 export function disturbCalls(host: Caller, value: string): () => void {
@@ -31,8 +32,8 @@ export function wereCallsDisturbed(host: Caller): boolean {
   return faults.has(host);
 }
 
-export function areCallsDisturbed(host: Caller): boolean {
-  return faults.get(host)?.isOver === false;
+export function wereCallsDisturbedSince(host: Caller, sinceMs: number): boolean {
+  return (failedAtMs.get(host) ?? -Infinity) >= sinceMs;
 }
 
 /** Returns how the next call of this kind fails, or undefined if it works. */
@@ -40,6 +41,7 @@ export function drawCallFailure(host: Caller, kind: CallKind): CallFailure | und
   const fault = faults.get(host);
   const { random } = host;
   if (fault?.kind !== kind || fault.isOver || !random.chance(fault.perTen, 10)) return undefined;
+  failedAtMs.set(host, host.now());
   if (random.chance(1, 20)) return 'hangs';
   return random.chance(1, 3) ? 'after' : 'before';
 }

@@ -7,7 +7,7 @@ import { attributeRecords } from '@holdfast/attributes';
 import { OCF } from '@holdfast/base';
 import { attributesHere } from '@holdfast/controller';
 import type { AgentRun, Host } from '@holdfast/world';
-import { areCallsDisturbed } from './call-faults.ts';
+import { wereCallsDisturbedSince } from './call-faults.ts';
 
 export type Duty<Place> = {
   readonly checker: string;
@@ -19,6 +19,16 @@ export type Duty<Place> = {
   /** Evaluated before and after each monitor. */
   readonly applies: (place: Place) => boolean;
   readonly isDone: (place: Place) => boolean;
+};
+
+/** An operation that must not fail if the condition holds before and after it. A failure is a `needless-failure`. */
+export type Success<Place> = { readonly task: string; readonly applies: (place: Place) => boolean };
+
+export type AgentRules<Place> = {
+  readonly duties: readonly Duty<Place>[];
+  readonly successes: readonly Success<Place>[];
+  /** Returns true for the result of a monitor that could not finish its work. */
+  readonly isExcused: (result: Performed) => boolean;
 };
 
 export const RUNNING_CODES: readonly number[] = [
@@ -37,19 +47,12 @@ export function hasPromotionScore(host: Host, resource: string): boolean {
 
 export class Duties<Place extends { readonly host: Host }> {
   readonly #place: Place;
-  readonly #duties: readonly Duty<Place>[];
-  readonly #isExcused: (result: Performed) => boolean;
+  readonly #rules: AgentRules<Place>;
   #neglected = new Map<Duty<Place>, { readonly monitors: number; readonly sinceMs: number }>();
 
-  /** `isExcused` returns true for the result of a monitor that could not finish its work. */
-  constructor(
-    place: Place,
-    duties: readonly Duty<Place>[],
-    isExcused: (result: Performed) => boolean,
-  ) {
+  constructor(place: Place, rules: AgentRules<Place>) {
     this.#place = place;
-    this.#duties = duties;
-    this.#isExcused = isExcused;
+    this.#rules = rules;
   }
 
   /** Call this when an operation starts. Returns the check of its result. */
@@ -57,16 +60,27 @@ export class Duties<Place extends { readonly host: Host }> {
     if (op.task === 'notify') return () => undefined;
     const place = this.#place;
     const { host } = place;
+    const { duties, successes, isExcused } = this.#rules;
     const before = this.#neglected;
     const sinceMs = host.now();
     const view = host.daemon?.node.controller.view;
-    const isCalm = (): boolean => host.daemon?.isCurrent() === true && !areCallsDisturbed(host);
-    const due = op.intervalMs > 0 && isCalm() ? this.#duties.filter((d) => d.applies(place)) : [];
+    const isCalm = (): boolean =>
+      host.daemon?.isCurrent() === true &&
+      host.daemon.node.controller.view === view &&
+      !wereCallsDisturbedSince(host, sinceMs);
+    const wasCalm = isCalm();
+    const due = op.intervalMs > 0 ? duties.filter(({ applies }) => applies(place)) : [];
+    const expected = successes.filter(({ task, applies }) => task === op.task && applies(place));
     this.#neglected = new Map();
     return (result) => {
-      const isSameView = host.daemon?.node.controller.view === view;
-      if (!isCalm() || !isSameView || !RUNNING_CODES.includes(result.code)) return;
-      for (const duty of this.#isExcused(result) ? [] : due) {
+      if (!wasCalm || !isCalm()) return;
+      const isRunning = RUNNING_CODES.includes(result.code);
+      if (result.code === OCF.error && expected.some(({ applies }) => applies(place)))
+        host.context.report(
+          'needless-failure',
+          `the ${op.task} of ${op.resource} on ${host.name} fails without a cause: ${result.reason}`,
+        );
+      for (const duty of isRunning && !isExcused(result) ? due : []) {
         if (!duty.applies(place) || duty.isDone(place)) continue;
         const past = before.get(duty) ?? { monitors: 0, sinceMs };
         const monitors = past.monitors + 1;

@@ -19,15 +19,18 @@ import { withDiskFaults } from './volume.ts';
 
 type Drawn = Omit<Scenario, 'seed' | 'level'>;
 
+type Pacing = { readonly lengthMs: number; readonly isPaced: boolean; readonly turn: number };
+
 /** The seeds take these in turn, because a short search has few seeds with replicated data. */
 const RESUME_POLICIES = ['safe', 'always', 'never', 'safe'];
 const STORAGE_KINDS = Object.keys({ ...POSTGRES_FAULTS, ...POSTGRES_ACTIONS, ...VOLUME_FAULTS });
 const DISK_KINDS: ReadonlySet<string> = new Set(['volume-disk', 'postgres-disk']);
 /** Enough for two monitors to see a fault. */
 const FAULT_MS_MIN = 15_000;
+const INCIDENTS_PER_SEED = 3;
 const OUTAGE_MS: readonly Range[] = [
   [8000, 15_000],
-  [8000, 25_000],
+  [15_000, 30_000],
   [25_000, 45_000],
 ];
 const OUTAGES = [
@@ -109,7 +112,7 @@ function withSteps(random: Prng, cluster: ClusterDesign, turn: number): Drawn {
   const isPaced = random.chance(3, 5);
   const all = [
     ...(!isPaced && random.chance(2, 3) ? steps : []),
-    ...drawIncidents(drawing, { lengthMs, isPaced }, isAllowed),
+    ...drawIncidents(drawing, { lengthMs, isPaced, turn }, isAllowed),
   ];
   const ordered = all.filter(({ atMs }) => atMs < lengthMs).sort((a, b) => a.atMs - b.atMs);
   return { cluster, lengthMs, steps: ordered };
@@ -122,7 +125,7 @@ function withSteps(random: Prng, cluster: ClusterDesign, turn: number): Drawn {
  */
 function drawIncidents(
   drawing: Drawing,
-  { lengthMs, isPaced }: { readonly lengthMs: number; readonly isPaced: boolean },
+  { lengthMs, isPaced, turn }: Pacing,
   isAllowed: (kind: string) => boolean,
 ): readonly Step[] {
   const { random, cluster } = drawing;
@@ -130,12 +133,18 @@ function drawIncidents(
     Array.from({ length: Math.ceil(stepKind(kind).weight / 8) }, () => kind),
   );
   const outages = OUTAGES.filter(isAllowed);
+  // The incidents of consecutive seeds take all kinds in turn, so that a short search misses none.
+  const distinct = [...new Set(kinds)];
+  let next = turn * INCIDENTS_PER_SEED;
   const steps: Step[] = [];
   for (let atMs = between(random, isPaced ? 10_000 : 0, 18_000); atMs < lengthMs;) {
     // Copies diverge only if each can be promoted, which most faults of the storage prevent.
     const isDiverging = mayDiverge(cluster) && random.chance(steps.length === 0 ? 3 : 1, 4);
     const hasFaults = !isDiverging && random.chance(isPaced ? 2 : 3, 3);
     const faults = hasFaults ? drawStorageSteps(drawing, kinds, atMs) : [];
+    const inTurn = distinct[(next += 1) % distinct.length];
+    if (!isDiverging && inTurn !== undefined) faults.unshift(drawStep(drawing, inTurn, atMs, '@owner'));
+    if (!isDiverging && !hasFaults) atMs += between(random, 0, 10_000);
     if (hasFaults)
       atMs = (faults.at(-1) as Step).atMs + drawFrom(random, [0, 3000], [3000, 20_000]);
     if (!hasFaults || random.chance(2, 3)) {

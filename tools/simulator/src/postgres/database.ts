@@ -201,6 +201,7 @@ export class Database implements Site {
   #advance(): void {
     for (const node of this.nodes) {
       const { server } = node;
+      if (!node.canWrite()) node.unwritableAtMs = this.world.now();
       if (server === undefined) continue;
       advanceStreams(server);
       server.advance();

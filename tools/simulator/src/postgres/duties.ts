@@ -9,7 +9,7 @@
  */
 import type { Performed } from '@holdfast/agent';
 import type { Host } from '@holdfast/world';
-import { type Duty, hasPromotionScore } from '../agents/duties.ts';
+import { type AgentRules, type Duty, hasPromotionScore, type Success } from '../agents/duties.ts';
 import { peerState } from '../volume/constraint.ts';
 import { lastRecord } from './data.ts';
 import { type Ledger, recordedStates } from './ledger.ts';
@@ -72,16 +72,22 @@ function hasBadDisk({ node }: Instance): boolean {
   return !node.canWrite() && node.disk !== 'hung';
 }
 
+function isAlone({ host, node }: Instance): boolean {
+  return node.site.nodes.every((each) => each === node || peerState(host, each.host.name) === 'down');
+}
+
+function hasGoodDisk(node: PostgresNode): boolean {
+  return node.canWrite() && node.site.world.now() - node.unwritableAtMs > 2 * DISK_TEST_MS;
+}
+
 function mayTakeOver(instance: Instance): boolean {
   const { host, node, ledger } = instance;
   const standby = standbyOf(instance);
-  if (standby === undefined || !node.canWrite() || !ledger.isSupervised()) return false;
+  if (standby === undefined || !hasGoodDisk(node) || !ledger.isSupervised()) return false;
   if (stateOf(instance, host.name) !== 'complete' || ledger.isLacking(node)) return false;
-  const others = node.site.nodes.filter((each) => each !== node);
-  const isAlone = others.every((each) => peerState(host, each.host.name) === 'down');
   return (
     standby.receiver?.sender.isWritable() === true ||
-    (isAlone && ledger.isSynchronous() && instance.follower === standby)
+    (isAlone(instance) && ledger.isSynchronous() && instance.follower === standby)
   );
 }
 
@@ -122,7 +128,7 @@ export function noteFollower(instance: Instance): void {
 
 const never = (): boolean => false;
 
-export const POSTGRES_DUTIES: readonly Duty<Instance>[] = [
+const DUTIES: readonly Duty<Instance>[] = [
   {
     checker: 'false-score',
     omission: 'has a promotion score, but lacks acknowledged commits',
@@ -150,8 +156,13 @@ export const POSTGRES_DUTIES: readonly Duty<Instance>[] = [
     checker: 'missing-score',
     omission: 'is a complete standby, but has no promotion score',
     monitors: 2,
-    withinMs: DISK_TEST_MS,
     applies: mayTakeOver,
+    isDone: hasScore,
+  },
+  {
+    checker: 'missing-score',
+    omission: 'has no promotion score, although it was a complete standby when the primary was lost',
+    applies: (each) => mayTakeOver(each) && isAlone(each),
     isDone: hasScore,
   },
   {
@@ -159,6 +170,12 @@ export const POSTGRES_DUTIES: readonly Duty<Instance>[] = [
     omission: 'lets commits wait for a lost standby whose state is known',
     monitors: 2,
     applies: waitsForLostStandby,
+    isDone: never,
+  },
+  {
+    checker: 'writes-blocked',
+    omission: 'lets commits wait for a standby that is confirmed down',
+    applies: (each) => waitsForLostStandby(each) && isAlone(each),
     isDone: never,
   },
   {
@@ -195,3 +212,23 @@ export const POSTGRES_DUTIES: readonly Duty<Instance>[] = [
     isDone: never,
   },
 ];
+
+const SUCCESSES: readonly Success<Instance>[] = [
+  {
+    task: 'monitor',
+    applies: ({ node, ledger }) =>
+      ledger.isSupervised() &&
+      node.server?.status === 'ready' &&
+      (node.server.trouble ?? 'overloaded') === 'overloaded' &&
+      node.has('postmaster.pid') &&
+      !node.isMisconfigured &&
+      hasGoodDisk(node),
+  },
+  { task: 'promote', applies: (each) => mayTakeOver(each) && isAlone(each) },
+];
+
+export const POSTGRES_RULES: AgentRules<Instance> = {
+  duties: DUTIES,
+  successes: SUCCESSES,
+  isExcused: isPostgresMonitorExcused,
+};

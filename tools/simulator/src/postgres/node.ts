@@ -51,6 +51,8 @@ export class NodeOf<Server> {
   data: Data | undefined;
   server: Server | undefined;
   disk: (typeof DISK_CONDITIONS)[number] | undefined;
+  /** The last time at which the disk was seen to reject writes. */
+  unwritableAtMs = -Infinity;
   /** The value in postgresql.conf. */
   maxConnections = 100;
   /** Whether postgresql.conf has an error, so that no server starts. */

@@ -11,9 +11,7 @@ import { AgentPromise, drainAgents, loadAgent, type Perform } from '../agents/re
 import { checkUnitGuard } from './boot.ts';
 import {
   type Instance,
-  isPostgresMonitorExcused,
-  noteFollower,
-  POSTGRES_DUTIES,
+  noteFollower, POSTGRES_RULES,
 } from './duties.ts';
 import { hostParameters } from './installation.ts';
 import { launchJob } from './jobs.ts';
@@ -39,7 +37,7 @@ export class RealAgent {
   constructor(node: PostgresNode, ledger: Ledger) {
     this.#node = node;
     this.#instance = { host: node.host, node, ledger };
-    this.#duties = new Duties(this.#instance, POSTGRES_DUTIES, isPostgresMonitorExcused);
+    this.#duties = new Duties(this.#instance, POSTGRES_RULES);
     node.site.world.on('daemon-started', (event) => {
       if (event.node !== node.host.name) return;
       this.#perform = undefined;

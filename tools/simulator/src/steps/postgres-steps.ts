@@ -86,7 +86,7 @@ export const POSTGRES_FAULTS: StepKinds = {
     suits: ({ resources }) => resources.some(({ postgres }) => postgres?.hasArchive),
   }),
   'postgres-guest': databaseStep(
-    4,
+    9,
     addGuest,
     drawOneOf(['twin', 'twin', 'backup'], drawLongDuration),
   ),

@@ -43,7 +43,8 @@ export function findUnsafeCommand(
     case 'resume-io':
       return found('unrecorded-write', findEarlyResumption(pair));
     case 'primary':
-      return found('writes-discarded', isForced ? findDiscard(pair) : undefined);
+      if (!isForced) return undefined;
+      return found('writes-discarded', findDiscard(pair)) ?? found('false-score', findBlindPromotion(pair));
     default:
       return undefined;
   }
@@ -129,6 +130,14 @@ function findEarlyResumption({ own, other, isWaived }: Pair): string | undefined
     peerState(own.host, own.peer) !== 'down';
   return isActive && !isConstraintStored(other, own.host.name)
     ? `resumes I/O although ${own.peer} is running and lacks the constraint`
+    : undefined;
+}
+
+function findBlindPromotion({ own, other, isWaived }: Pair): string | undefined {
+  const isWorking = other.seemsCurrent() && !other.files.has(FAILED_DISK_PATH);
+  const isInDoubt = own.status()?.disk !== 'UpToDate' && !isWaived;
+  return isInDoubt && isWorking && peerState(own.host, own.peer) === 'member'
+    ? 'forces a promotion, although its copy could be compared with that of its peer'
     : undefined;
 }
 

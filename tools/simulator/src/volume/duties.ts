@@ -10,7 +10,7 @@
 import type { Performed } from '@holdfast/agent';
 import { drbdFailedDiskPath } from '@holdfast/drbd';
 import type { Host } from '@holdfast/world';
-import { type Duty, hasPromotionScore, ownAttribute } from '../agents/duties.ts';
+import { type AgentRules, type Duty, hasPromotionScore, ownAttribute, type Success } from '../agents/duties.ts';
 import { allowedNode, DRBD_RESOURCE, peerState, YIELD_PATH } from './constraint.ts';
 import type { Replica } from './replica.ts';
 import type { Writer } from './writer.ts';
@@ -18,14 +18,13 @@ import type { Writer } from './writer.ts';
 export type Copy = {
   readonly host: Host;
   readonly own: Replica;
-  readonly other: Replica;
   readonly writer: Writer;
   readonly isWaived: () => boolean;
 };
 
 export const FAILED_DISK_PATH = drbdFailedDiskPath(DRBD_RESOURCE);
 
-export function isVolumeMonitorExcused({ warnings = [] }: Performed): boolean {
+function isExcused({ warnings = [] }: Performed): boolean {
   return warnings.some(({ code }) => /^(recovery|monitor-unknown|configuration-)/.test(code));
 }
 
@@ -46,10 +45,10 @@ function isHealthy({ own }: Copy): boolean {
 }
 
 function hasHandler({ own }: Copy): boolean {
-  return own.conf.hasHandler('fence') && own.conf.policy() !== 'dont-care';
+  return own.conf.hasHandler('fence') && own.conf.policy() !== 'dont-care' && !own.past.isRenamed;
 }
 
-export const VOLUME_DUTIES: readonly Duty<Copy>[] = [
+const DUTIES: readonly Duty<Copy>[] = [
   {
     checker: 'false-score',
     omission: 'may be promoted, but lacks acknowledged writes',
@@ -64,18 +63,6 @@ export const VOLUME_DUTIES: readonly Duty<Copy>[] = [
     checker: 'false-score',
     omission: 'has a promotion score without a usable disk',
     applies: ({ own }) => ['Diskless', 'Inconsistent'].includes(own.status()?.disk ?? 'Diskless'),
-    isDone: lacksScore,
-  },
-  {
-    checker: 'false-score',
-    omission: 'has a promotion score, but has not compared its copy with that of its working peer',
-    monitors: 2,
-    applies: ({ host, own, other, isWaived }) =>
-      ['Consistent', 'Outdated'].includes(own.status()?.disk ?? '') &&
-      peerState(host, own.peer) === 'member' &&
-      other.seemsCurrent() &&
-      !other.files.has(FAILED_DISK_PATH) &&
-      !isWaived(),
     isDone: lacksScore,
   },
   {
@@ -138,3 +125,20 @@ export const VOLUME_DUTIES: readonly Duty<Copy>[] = [
     isDone: ({ own }) => own.status()?.isSuspended !== true,
   },
 ];
+
+const SUCCESSES: readonly Success<Copy>[] = [
+  { task: 'monitor', applies: (copy) => isHealthy(copy) && hasHandler(copy) },
+  {
+    task: 'promote',
+    applies: (copy) => {
+      const { own, host } = copy;
+      const { disk, peerRole, connection } = own.status() ?? {};
+      const isAlone = connection === 'WFConnection' && peerState(host, own.peer) === 'down';
+      const isFree = isAlone || (own.isInSync() && peerRole === 'Secondary');
+      const isSound = disk === 'UpToDate' && own.condition === 'healthy' && hasHandler(copy);
+      return isFree && isSound && own.design.failingHandlers !== true && ownerOf(copy) !== own.peer;
+    },
+  },
+];
+
+export const VOLUME_RULES: AgentRules<Copy> = { duties: DUTIES, successes: SUCCESSES, isExcused };

@@ -8,7 +8,7 @@ import type { Waivers } from '../run/waivers.ts';
 import { type ClusterDesign, primitivesOf, type ResourceDesign } from '../scenario/scenario.ts';
 import { findUnsafeCommand } from './agent-commands.ts';
 import { allowedNode, deleteWords, isConstraintStored } from './constraint.ts';
-import { type Copy, FAILED_DISK_PATH, isVolumeMonitorExcused, VOLUME_DUTIES } from './duties.ts';
+import { type Copy, FAILED_DISK_PATH, VOLUME_RULES } from './duties.ts';
 import { runRealAgent } from './real-agent.ts';
 import { Replica } from './replica.ts';
 import { agentStatusOf } from './status.ts';
@@ -209,11 +209,10 @@ export class Volume {
       const copy = {
         host: own.host,
         own,
-        other: this.replicaOn(own.peer),
         writer: this.writer,
         isWaived: this.#isWaived.bind(this),
       };
-      return new Duties(copy, VOLUME_DUTIES, isVolumeMonitorExcused);
+      return new Duties(copy, VOLUME_RULES);
     });
   }
 

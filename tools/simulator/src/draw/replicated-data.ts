@@ -143,14 +143,16 @@ function drawIncidents(
     const hasFaults = !isDiverging && random.chance(isPaced ? 2 : 3, 3);
     const faults = hasFaults ? drawStorageSteps(drawing, kinds, atMs) : [];
     const inTurn = distinct[(next += 1) % distinct.length];
-    if (!isDiverging && inTurn !== undefined) faults.unshift(drawStep(drawing, inTurn, atMs, '@owner'));
+    if (!isDiverging && inTurn !== undefined)
+      faults.unshift(drawStep(drawing, inTurn, atMs, '@owner'));
     if (!isDiverging && !hasFaults) atMs += between(random, 0, 10_000);
     if (hasFaults)
       atMs = (faults.at(-1) as Step).atMs + drawFrom(random, [0, 3000], [3000, 20_000]);
     if (!hasFaults || random.chance(2, 3)) {
       const forMs = isDiverging ? between(random, 30_000, 45_000) : drawFrom(random, ...OUTAGE_MS);
       const kind = isDiverging ? 'unplug' : pick(random, outages);
-      const outage = { ...drawStep(drawing, kind, atMs, '@owner'), forMs };
+      const target = isDiverging ? '@owner' : '@unpromoted';
+      const outage = { ...drawStep(drawing, kind, atMs, target), forMs };
       const sequels = drawSequels(drawing, outage, isDiverging ? [] : kinds, isAllowed);
       steps.push(outage, ...sequels);
       const last = sequels.find((step) => step.kind === 'swap-power') ?? outage;

@@ -73,7 +73,9 @@ function hasBadDisk({ node }: Instance): boolean {
 }
 
 function isAlone({ host, node }: Instance): boolean {
-  return node.site.nodes.every((each) => each === node || peerState(host, each.host.name) === 'down');
+  return node.site.nodes.every(
+    (each) => each === node || peerState(host, each.host.name) === 'down',
+  );
 }
 
 function hasGoodDisk(node: PostgresNode): boolean {
@@ -161,7 +163,8 @@ const DUTIES: readonly Duty<Instance>[] = [
   },
   {
     checker: 'missing-score',
-    omission: 'has no promotion score, although it was a complete standby when the primary was lost',
+    omission:
+      'has no promotion score, although it was a complete standby when the primary was lost',
     applies: (each) => mayTakeOver(each) && isAlone(each),
     isDone: hasScore,
   },

@@ -9,10 +9,7 @@ import { Duties, RUNNING_CODES } from '../agents/duties.ts';
 import { type TrueRole, watchOutcome } from '../agents/outcomes.ts';
 import { AgentPromise, drainAgents, loadAgent, type Perform } from '../agents/realm.ts';
 import { checkUnitGuard } from './boot.ts';
-import {
-  type Instance,
-  noteFollower, POSTGRES_RULES,
-} from './duties.ts';
+import { type Instance, noteFollower, POSTGRES_RULES } from './duties.ts';
 import { hostParameters } from './installation.ts';
 import { launchJob } from './jobs.ts';
 import type { Ledger } from './ledger.ts';

@@ -142,6 +142,7 @@ function connection(node: PostgresNode, resume: Resume): object {
 function sessionClass(node: PostgresNode, resume: Resume): unknown {
   return class {
     readonly #server = node.server;
+    #isNew = true;
     isIdle = true;
 
     query(sql: string, timeoutMs: number): Promise<Result<string, SessionError>> {
@@ -156,8 +157,12 @@ function sessionClass(node: PostgresNode, resume: Resume): unknown {
             end('error', 'the connection was closed');
           else if (server.trouble === 'no-connections') end('error', 'too many clients');
           else {
-            const fault =
-              server.trouble === 'hung' ? 'hangs' : drawCallFailure(node.host, 'queries');
+            // A new session waits in the backlog of an overloaded server, and an old one may be too slow.
+            const isStarved =
+              server.trouble === 'overloaded' && (this.#isNew || node.random.chance(1, 10));
+            const hangs = server.trouble === 'hung' || isStarved;
+            const fault = hangs ? 'hangs' : drawCallFailure(node.host, 'queries');
+            this.#isNew = false;
             const answer = fault === undefined || fault === 'after' ? answerSql(server, sql) : '';
             if (fault === undefined) resolve(ok(answer));
             else if (fault === 'hangs')

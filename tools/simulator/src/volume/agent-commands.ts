@@ -44,7 +44,10 @@ export function findUnsafeCommand(
       return found('unrecorded-write', findEarlyResumption(pair));
     case 'primary':
       if (!isForced) return undefined;
-      return found('writes-discarded', findDiscard(pair)) ?? found('false-score', findBlindPromotion(pair));
+      return (
+        found('writes-discarded', findDiscard(pair)) ??
+        found('false-score', findBlindPromotion(pair))
+      );
     default:
       return undefined;
   }

@@ -10,7 +10,13 @@
 import type { Performed } from '@holdfast/agent';
 import { drbdFailedDiskPath } from '@holdfast/drbd';
 import type { Host } from '@holdfast/world';
-import { type AgentRules, type Duty, hasPromotionScore, ownAttribute, type Success } from '../agents/duties.ts';
+import {
+  type AgentRules,
+  type Duty,
+  hasPromotionScore,
+  ownAttribute,
+  type Success,
+} from '../agents/duties.ts';
 import { allowedNode, DRBD_RESOURCE, peerState, YIELD_PATH } from './constraint.ts';
 import type { Replica } from './replica.ts';
 import type { Writer } from './writer.ts';

@@ -2,7 +2,12 @@
  * Follows a resource that DRBD 9 renames while it is up (`drbdsetup rename-resource`). Minor numbers are reused, so the
  * device is identified by its disk sequence number as well, which needs Linux 5.15.
  */
-import { type Identity, resourceIdentity } from '@holdfast/agent';
+import {
+  describeFailedCommand,
+  type Identity,
+  resourceIdentity,
+  UnknownStateError,
+} from '@holdfast/agent';
 import { type DrbdResource, parseDrbdJson } from '@holdfast/drbd';
 import type { VolumeContext } from './parameters.ts';
 
@@ -19,7 +24,7 @@ export async function rememberDevice(
 ): Promise<void> {
   if (!/^version: (?!8\.)/.test(context.system?.read('/proc/drbd') ?? '')) return;
   if ((await recallMinor(context)) !== undefined) return;
-  const [device] = (await listKernelResources(context))
+  const [device] = (await listKernelResources(context).catch(() => []))
     .filter((each) => each.name === name)
     .flatMap(({ devices = [] }) => devices);
   if (device === undefined) return;
@@ -27,7 +32,10 @@ export async function rememberDevice(
   if (sequence !== undefined) await identityOf(context).remember({ minor: device.minor, sequence });
 }
 
-/** Returns the resource under its new name, or undefined if it has not been renamed. */
+/**
+ * Returns the resource under its new name, or undefined if it has not been renamed. Throws if the device exists but
+ * DRBD cannot be queried, because it may be a primary.
+ */
 export async function findRenamedResource(
   context: VolumeContext,
   resource: DrbdResource,
@@ -56,6 +64,8 @@ function readSequence({ system }: VolumeContext, minor: number): string | undefi
 }
 
 async function listKernelResources({ run }: VolumeContext): Promise<readonly KernelResource[]> {
-  const { code, stdout } = await run(['drbdsetup', 'status', '--json']);
-  return code === 0 ? (parseDrbdJson(stdout) as readonly KernelResource[]) : [];
+  const ran = await run(['drbdsetup', 'status', '--json']);
+  if (ran.code !== 0)
+    throw new UnknownStateError(`cannot list the DRBD resources: ${describeFailedCommand(ran)}`);
+  return parseDrbdJson(ran.stdout) as readonly KernelResource[];
 }

@@ -15,9 +15,12 @@ for (const isSameDevice of [true, false])
         devices: [{ minor: 4, 'disk-state': 'UpToDate' }],
       };
       let isUp = true;
+      let queriesLeft = Infinity;
       const host = createAgentTestHost({
         run: ([program, command, name]) => {
           if (program === 'drbdadm') return { code: 1, stderr: 'no resources defined!' };
+          if (command === 'status' && (queriesLeft -= 1) < 0)
+            return { code: 20, stderr: 'out of memory' };
           if (command === 'secondary' && name === kernel.name) kernel.role = 'Secondary';
           if (command === 'down' && name === kernel.name) isUp = false;
           return command === 'status' ? JSON.stringify(isUp ? [kernel] : []) : '';
@@ -38,6 +41,14 @@ for (const isSameDevice of [true, false])
       kernel.name = 'shop';
       if (!isSameDevice) host.fileTexts.set('/sys/block/drbd4/diskseq', '8');
       t.equal(await perform('monitor'), isSameDevice ? 1 : 5);
+      // The query by name succeeds, and the search for the device fails.
+      queriesLeft = 1;
+      t.equal(
+        await perform('stop'),
+        Number(isSameDevice),
+        'a stop fails if DRBD cannot be queried',
+      );
+      queriesLeft = Infinity;
       t.equal(await perform('stop'), 0);
       t.equal(isUp, !isSameDevice);
     },

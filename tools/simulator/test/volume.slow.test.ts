@@ -53,15 +53,18 @@ void t.test('a failover loses a write only if it was acknowledged early', (t) =>
   const checks = cuts.map(
     (cut) => outcomeOf(scenario(cut, { injectedBug: 'acknowledge-early' }))[0],
   );
-  t.same(new Set(checks.filter((check) => check !== undefined)), new Set(['writes-lost']));
+  t.same(
+    new Set(checks.filter((check) => check !== undefined)),
+    new Set(['writes-lost', 'false-score']),
+  );
   t.end();
 });
 
-void t.test('an outdated replica is promoted only if the fence-peer handler is skipped', (t) => {
+void t.test('an outdated replica is promotable only if the fence-peer handler is skipped', (t) => {
   t.same(outcomeOf(scenario(POWER_LOSS_WHILE_ALONE)), [undefined, 1]);
   t.same(outcomeOf(scenario(POWER_LOSS_WHILE_ALONE, { injectedBug: 'promote-outdated' })), [
-    'writes-lost',
-    2,
+    'false-score',
+    1,
   ]);
   t.end();
 });

@@ -31,6 +31,8 @@ export type AgentRules<Place> = {
   readonly isExcused: (result: Performed) => boolean;
 };
 
+type Neglect = { readonly monitors: number; readonly sinceMs: number };
+
 export const RUNNING_CODES: readonly number[] = [
   ...[OCF.ok, OCF.promoted, OCF.degraded, OCF.promotedDegraded],
 ];
@@ -48,7 +50,7 @@ export function hasPromotionScore(host: Host, resource: string): boolean {
 export class Duties<Place extends { readonly host: Host }> {
   readonly #place: Place;
   readonly #rules: AgentRules<Place>;
-  #neglected = new Map<Duty<Place>, { readonly monitors: number; readonly sinceMs: number }>();
+  #neglected = new Map<Duty<Place>, Neglect>();
 
   constructor(place: Place, rules: AgentRules<Place>) {
     this.#place = place;
@@ -80,14 +82,18 @@ export class Duties<Place extends { readonly host: Host }> {
           'needless-failure',
           `the ${op.task} of ${op.resource} on ${host.name} fails without a cause: ${result.reason}`,
         );
-      for (const duty of isRunning && !isExcused(result) ? due : []) {
-        if (!duty.applies(place) || duty.isDone(place)) continue;
-        const past = before.get(duty) ?? { monitors: 0, sinceMs };
-        const monitors = past.monitors + 1;
-        this.#neglected.set(duty, { ...past, monitors });
-        if (monitors >= (duty.monitors ?? 1) && sinceMs - past.sinceMs >= (duty.withinMs ?? 0))
-          host.context.report(duty.checker, `${host.name} ${duty.omission}`);
-      }
+      for (const duty of isRunning && !isExcused(result) ? due : [])
+        if (duty.applies(place) && !duty.isDone(place))
+          this.#count(duty, before.get(duty), sinceMs);
     };
+  }
+
+  #count(duty: Duty<Place>, past: Neglect | undefined, startMs: number): void {
+    const { host } = this.#place;
+    const { monitors = 1, withinMs = 0 } = duty;
+    const neglect = { monitors: (past?.monitors ?? 0) + 1, sinceMs: past?.sinceMs ?? startMs };
+    this.#neglected.set(duty, neglect);
+    if (neglect.monitors >= monitors && startMs - neglect.sinceMs >= withinMs)
+      host.context.report(duty.checker, `${host.name} ${duty.omission}`);
   }
 }

@@ -21,6 +21,15 @@ type Drawn = Omit<Scenario, 'seed' | 'level'>;
 
 type Pacing = { readonly lengthMs: number; readonly isPaced: boolean; readonly turn: number };
 
+type Incident = {
+  readonly atMs: number;
+  readonly kinds: readonly string[];
+  readonly inTurn: string;
+  readonly isPaced: boolean;
+};
+/** Steps, and the time at which their outage ends. */
+type Period = readonly [readonly Step[], number];
+
 /** The seeds take these in turn, because a short search has few seeds with replicated data. */
 const RESUME_POLICIES = ['safe', 'always', 'never', 'safe'];
 const STORAGE_KINDS = Object.keys({ ...POSTGRES_FAULTS, ...POSTGRES_ACTIONS, ...VOLUME_FAULTS });
@@ -132,7 +141,6 @@ function drawIncidents(
   const kinds = STORAGE_KINDS.filter(isAllowed).flatMap((kind) =>
     Array.from({ length: Math.ceil(stepKind(kind).weight / 8) }, () => kind),
   );
-  const outages = OUTAGES.filter(isAllowed);
   // The incidents of consecutive seeds take all kinds in turn, so that a short search misses none.
   const distinct = [...new Set(kinds)];
   let next = turn * INCIDENTS_PER_SEED;
@@ -140,30 +148,53 @@ function drawIncidents(
   for (let atMs = between(random, isPaced ? 10_000 : 0, 18_000); atMs < lengthMs;) {
     // Copies diverge only if each can be promoted, which most faults of the storage prevent.
     const isDiverging = mayDiverge(cluster) && random.chance(steps.length === 0 ? 3 : 1, 4);
-    const hasFaults = !isDiverging && random.chance(isPaced ? 2 : 3, 3);
-    const faults = hasFaults ? drawStorageSteps(drawing, kinds, atMs) : [];
-    const inTurn = distinct[(next += 1) % distinct.length];
-    if (!isDiverging && inTurn !== undefined)
-      faults.unshift(drawStep(drawing, inTurn, atMs, '@owner'));
-    if (!isDiverging && !hasFaults) atMs += between(random, 0, 10_000);
-    if (hasFaults)
-      atMs = (faults.at(-1) as Step).atMs + drawFrom(random, [0, 3000], [3000, 20_000]);
-    if (!hasFaults || random.chance(2, 3)) {
-      const forMs = isDiverging ? between(random, 30_000, 45_000) : drawFrom(random, ...OUTAGE_MS);
-      const kind = isDiverging ? 'unplug' : pick(random, outages);
-      const target = isDiverging ? '@owner' : '@unpromoted';
-      const outage = { ...drawStep(drawing, kind, atMs, target), forMs };
-      const sequels = drawSequels(drawing, outage, isDiverging ? [] : kinds, isAllowed);
-      steps.push(outage, ...sequels);
-      const last = sequels.find((step) => step.kind === 'swap-power') ?? outage;
-      atMs = last.atMs + (last.forMs ?? forMs);
-    }
-    steps.push(...faults.map((step) => (isPaced ? endingBy(step, atMs) : step)));
+    const inTurn = distinct[(next += 1) % distinct.length] as string;
+    const [incident, endMs] = isDiverging
+      ? drawOutage(drawing, atMs, undefined, isAllowed)
+      : drawIncident(drawing, { atMs, kinds, inTurn, isPaced }, isAllowed);
+    steps.push(...incident);
     if (isPaced && isAllowed('replace-disk'))
-      steps.push(drawStep(drawing, 'replace-disk', atMs + between(random, 5000, 15_000), '@owner'));
-    atMs += between(random, isPaced ? 15_000 : 0, 22_000);
+      steps.push(
+        drawStep(drawing, 'replace-disk', endMs + between(random, 5000, 15_000), '@owner'),
+      );
+    atMs = endMs + between(random, isPaced ? 15_000 : 0, 22_000);
   }
   return steps;
+}
+
+function drawIncident(
+  drawing: Drawing,
+  { atMs, kinds, inTurn, isPaced }: Incident,
+  isAllowed: (kind: string) => boolean,
+): Period {
+  const { random } = drawing;
+  const hasFaults = random.chance(isPaced ? 2 : 3, 3);
+  const faults = hasFaults ? drawStorageSteps(drawing, kinds, atMs) : [];
+  faults.unshift(drawStep(drawing, inTurn, atMs, '@owner'));
+  const outageMs = hasFaults
+    ? (faults.at(-1) as Step).atMs + drawFrom(random, [0, 3000], [3000, 20_000])
+    : atMs + between(random, 0, 10_000);
+  const [outage, endMs]: Period =
+    !hasFaults || random.chance(2, 3)
+      ? drawOutage(drawing, outageMs, kinds, isAllowed)
+      : [[], outageMs];
+  return [[...outage, ...faults.map((step) => (isPaced ? endingBy(step, endMs) : step))], endMs];
+}
+
+/** Without `kinds`, each node runs alone in turn, so that the copies diverge. */
+function drawOutage(
+  drawing: Drawing,
+  atMs: number,
+  kinds: readonly string[] | undefined,
+  isAllowed: (kind: string) => boolean,
+): Period {
+  const { random } = drawing;
+  const forMs = kinds ? drawFrom(random, ...OUTAGE_MS) : between(random, 30_000, 45_000);
+  const kind = kinds ? pick(random, OUTAGES.filter(isAllowed)) : 'unplug';
+  const outage = { ...drawStep(drawing, kind, atMs, kinds ? '@unpromoted' : '@owner'), forMs };
+  const sequels = drawSequels(drawing, outage, kinds ?? [], isAllowed);
+  const last = sequels.find((step) => step.kind === 'swap-power') ?? outage;
+  return [[outage, ...sequels], last.atMs + (last.forMs ?? forMs)];
 }
 
 /** An unreliable disk has no effect unless it lasts for minutes. */

@@ -53,7 +53,7 @@ function standbyOf({ node: { server } }: Instance): Server | undefined {
   const isReady = server?.isStandby === true && server.status === 'ready' && !server.isByHand;
   const isCalm = isReady && server.trouble === undefined && server.obstacle === undefined;
   const isAtEnd = isCalm && (server.receiver ?? server.replayed === lastRecord(server.data));
-  return isAtEnd === false || server?.settings['listen_addresses'] === '' ? undefined : server;
+  return isAtEnd === false || server.settings['listen_addresses'] === '' ? undefined : server;
 }
 
 /** Returns the node's server if it is the primary, and must keep every acknowledged commit. */

@@ -129,19 +129,25 @@ export class Ledger {
       this.#mode = 'synchronous';
     if (!this.isSynchronous() || this.#mayPromoteOldData()) return;
     this.#promised.push(commit);
-    if (this.mayLose()) return;
+    if (!this.mayLose()) this.#checkCommit(primary, commit, lacking);
+  }
+
+  #checkCommit(primary: PostgresNode, commit: Commit, lacking: readonly PostgresNode[]): void {
     for (const node of this.#site.nodes)
       if (lacking.includes(node)) this.#checkLeftBehind(primary, node);
       else if (node.host.daemon?.isCurrent() === true) this.#absent.delete(node.host.name);
-    if (this.#isStrict && this.#holders(record).length < 2)
+    if (this.#isStrict && this.#holders(commit.record).length < 2)
       this.#report('false-record', `${commit.node} acknowledges a commit alone in strict mode`);
   }
 
   /** Checks the record against a commit that the node could acknowledge now, whether or not the client sends one. */
-  checkNextCommit(primary: PostgresNode): void {
-    const { server } = primary;
+  checkNextCommit({ server }: PostgresNode): void {
     if (server?.isWritable() !== true || server.settings['listen_addresses'] === '') return;
-    if (!this.isSynchronous() || this.mayLose()) return;
+    if (this.isSynchronous() && !this.mayLose()) this.#checkAwaited(server);
+  }
+
+  #checkAwaited(server: Server): void {
+    const primary = server.node;
     const { count, names } = server.awaitedStandbys();
     const isNode = (name: string): boolean =>
       this.#site.nodes.some(({ host }) => host.name === name);

@@ -2,11 +2,11 @@
 import { constants } from 'node:fs';
 import { fail, ok, type Result } from '@holdfast/base';
 import { between } from '@holdfast/world';
-import { drawCallFailure } from '../agents/call-faults.ts';
+import { type CallFailure, drawCallFailure } from '../agents/call-faults.ts';
 import { AgentPromise, type Substitutes } from '../agents/realm.ts';
 import { hasSetup } from '../scenario/postgres.ts';
 import { DATA, formatControlData, MEGABYTE, OTHER_DATA, RECORD_BYTES } from './data.ts';
-import type { PostgresNode } from './server.ts';
+import type { PostgresNode, Server } from './server.ts';
 import { answerSql } from './sql.ts';
 
 /** Calls `act` after the time, and lets the agent continue. */
@@ -139,6 +139,15 @@ function connection(node: PostgresNode, resume: Resume): object {
   return socket;
 }
 
+/** A new session waits in the backlog of an overloaded server, and an old one may be too slow. */
+function drawQueryFailure(
+  { trouble, node }: Server,
+  isNewSession: boolean,
+): CallFailure | undefined {
+  const isStarved = trouble === 'overloaded' && (isNewSession || node.random.chance(1, 10));
+  return trouble === 'hung' || isStarved ? 'hangs' : drawCallFailure(node.host, 'queries');
+}
+
 function sessionClass(node: PostgresNode, resume: Resume): unknown {
   return class {
     readonly #server = node.server;
@@ -157,11 +166,7 @@ function sessionClass(node: PostgresNode, resume: Resume): unknown {
             end('error', 'the connection was closed');
           else if (server.trouble === 'no-connections') end('error', 'too many clients');
           else {
-            // A new session waits in the backlog of an overloaded server, and an old one may be too slow.
-            const isStarved =
-              server.trouble === 'overloaded' && (this.#isNew || node.random.chance(1, 10));
-            const hangs = server.trouble === 'hung' || isStarved;
-            const fault = hangs ? 'hangs' : drawCallFailure(node.host, 'queries');
+            const fault = drawQueryFailure(server, this.#isNew);
             this.#isNew = false;
             const answer = fault === undefined || fault === 'after' ? answerSql(server, sql) : '';
             if (fault === undefined) resolve(ok(answer));

@@ -81,7 +81,7 @@ const DUTIES: readonly Duty<Copy>[] = [
   {
     checker: 'unrecorded-write',
     omission: "creates no constraint although its peer's disk is lost",
-    applies: (copy) => {
+    applies: (copy: Copy): boolean => {
       const { disk, peerDisk } = copy.own.status() ?? {};
       return disk === 'UpToDate' && peerDisk === 'Diskless' && hasHandler(copy);
     },
@@ -122,7 +122,7 @@ const DUTIES: readonly Duty<Copy>[] = [
     checker: 'writes-blocked',
     omission: 'does not resume I/O although the state of its peer is known',
     monitors: 2,
-    applies: (copy) => {
+    applies: (copy: Copy): boolean => {
       const { role, disk, peerRole } = copy.own.status() ?? {};
       const isAlone = role === 'Primary' && disk === 'UpToDate' && peerRole === 'Unknown';
       const isKnown = peerState(copy.host, copy.own.peer) !== undefined;
@@ -136,7 +136,7 @@ const SUCCESSES: readonly Success<Copy>[] = [
   { task: 'monitor', applies: (copy) => isHealthy(copy) && hasHandler(copy) },
   {
     task: 'promote',
-    applies: (copy) => {
+    applies: (copy: Copy): boolean => {
       const { own, host } = copy;
       const { disk, peerRole, connection } = own.status() ?? {};
       const isAlone = connection === 'WFConnection' && peerState(host, own.peer) === 'down';

@@ -229,23 +229,33 @@ function drawSequels(
 }
 
 /** Takes the other copy away before a monitor has reacted to a fault. */
-function drawPeerOutage(drawing: Drawing, faultAtMs: number): Step {
+function drawPeerOutage(drawing: Drawing, faultAtMs: number, withinMs: number): Step {
   const { random } = drawing;
   const kind = pick(random, ['standby', 'standby', 'stop-daemon', 'unplug']);
-  const step = drawStep(drawing, kind, faultAtMs + between(random, 500, 4000), '@unpromoted');
+  const step = drawStep(drawing, kind, faultAtMs + between(random, 500, withinMs), '@unpromoted');
   return { ...step, node: '@unpromoted', forMs: between(random, 5000, 30_000) };
+}
+
+function drawFirstKind(random: Prng, kinds: readonly string[]): string {
+  const disks = kinds.filter((kind) => DISK_KINDS.has(kind));
+  // Most decisions of the volume agent concern a failed disk.
+  const pool =
+    disks.length > 0 && random.chance(disks[0] === 'volume-disk' ? 3 : 1, 4) ? disks : kinds;
+  return random.chance(1, 4) ? 'cut-replication' : pick(random, pool);
 }
 
 function drawStorageSteps(drawing: Drawing, kinds: readonly string[], fromMs: number): Step[] {
   const { random } = drawing;
-  const disks = kinds.filter((kind) => DISK_KINDS.has(kind));
-  const pool = disks.length > 0 && random.chance(1, 4) ? disks : kinds;
-  const first = random.chance(1, 4) ? 'cut-replication' : pick(random, pool);
+  const first = drawFirstKind(random, kinds);
   const drawn = drawStep(drawing, first, fromMs, '@owner');
-  const fault = random.chance(1, 2) ? { ...drawn, node: '@owner' } : drawn;
+  const isVolumeDisk = first === 'volume-disk';
+  const fault = random.chance(1, 2)
+    ? { ...drawn, node: '@owner', ...(isVolumeDisk && { value: 'failing' }) }
+    : drawn;
   const isRepeated = first !== 'cut-replication' && random.chance(1, 3);
   const steps = isRepeated ? [...onTwoNodes(drawing, fault)] : [fault];
-  if (random.chance(DISK_KINDS.has(first) ? 4 : 1, 6)) steps.push(drawPeerOutage(drawing, fromMs));
+  if (random.chance(DISK_KINDS.has(first) ? 4 : 1, 6))
+    steps.push(drawPeerOutage(drawing, fromMs, isVolumeDisk ? 1000 : 4000));
   for (let atMs = fromMs; random.chance(1, 2);) {
     atMs += between(random, 0, 3000);
     steps.push(drawStep(drawing, pick(random, kinds), atMs, '@owner'));

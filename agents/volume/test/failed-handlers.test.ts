@@ -1,84 +1,7 @@
 /** Tests how the agent completes the work of DRBD's handlers, with the product's `cibadmin` on a CIB in memory. */
 import { drbdFailedDiskPath } from '@holdfast/drbd';
-import { createAgentTestHost } from '@holdfast/agent/test-host';
-import { changeChild, formatXml } from '@holdfast/cib';
-import { callTool } from '@holdfast/pacemaker-tools/test/call.js';
-import { oneCluster, xmlOf } from '@holdfast/pacemaker-tools/test/one-cluster.js';
-import {
-  CommandPair,
-  type DrbdVersion,
-  testEachVersion,
-} from '@holdfast/simulated-drbd/test/command-pair.js';
-import { agent } from '@holdfast/volume';
-
-const PEER_STATES = {
-  member: 'in_ccm="true" crmd="online" expected="member"',
-  lost: 'in_ccm="false" crmd="offline" expected="member"',
-  fenced: 'in_ccm="false" crmd="offline" expected="down"',
-};
-const ORIGINAL = 'drbd-fence-by-handler-r0-disks';
-const COPY = 'drbd-fence-by-handler-r0-copy-disks';
-
-function constraint(id: string, node: string): string {
-  return `<rsc_location id="${id}" rsc="disks"><rule id="${id}-r" role="Master" score="-INFINITY"><expression id="${id}-e" attribute="#uname" operation="ne" value="${node}"/></rule></rsc_location>`;
-}
-
-/** Returns a result to make the command fail. */
-type Hook = (command: readonly string[]) => { readonly code: number } | undefined;
-
-type Options = { readonly constraints?: string; readonly handler?: string };
-type Cause = 'user' | 'fencing';
-
-/** The model has no `suspend-io`, so this changes the cause of a suspension in its status. */
-function withCauses(status: string, causes: readonly Cause[]): string {
-  return status
-    .replace('suspended:fencing', `suspended:${causes.join()}`)
-    .replace('"suspended-fencing":true', causes.map((cause) => `"suspended-${cause}":true`).join());
-}
-
-/** Returns haone as the primary of a connected pair. */
-function primary(version: DrbdVersion, { constraints = '', handler }: Options = {}) {
-  const drbd = new CommandPair({ version, handler }).start();
-  let causes: readonly Cause[] = [];
-  const cluster = oneCluster(
-    xmlOf(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
-      <resources><clone id="disks"><primitive id="disk" class="ocf" provider="holdfast" type="volume"/></clone></resources>
-      <constraints>${constraints}</constraints></configuration><status/></cib>`),
-  );
-  const host = createAgentTestHost({
-    run: (command) => {
-      if (command[0] === 'cibadmin')
-        return (
-          node.beforeCibadmin(command) ??
-          callTool(command, cluster.answers, { OCF_RESOURCE_INSTANCE: 'disk' })
-        );
-      const ran = drbd.run('haone', command);
-      return ran && { ...ran, stdout: withCauses(ran.stdout, causes) };
-    },
-  });
-  const perform = (task: string, meta: Record<string, string>) => {
-    const parameters = { drbd_resource: 'r0', CRM_meta_on_node: 'haone', ...meta };
-    return agent.perform({ task, resource: 'disk', parameters }, host);
-  };
-  const node = {
-    ...{ drbd, host, perform },
-    beforeCibadmin: (() => undefined) as Hook,
-    monitor: () => perform('monitor', { CRM_meta_interval: '10000' }),
-    setPeer: (state: keyof typeof PEER_STATES): void => {
-      const status = `<status><node_state id="2" uname="hatwo" ${PEER_STATES[state]}/></status>`;
-      cluster.cib = changeChild(cluster.cib, 'status', () => xmlOf(status));
-    },
-    suspend: (...given: readonly Cause[]): void => {
-      causes = given;
-      drbd.handlerExit = 1;
-      drbd.cutLink();
-    },
-    isSuspended: () => drbd.status('haone')?.isSuspended,
-    constraints: () => formatXml(cluster.cib).match(/(?<=<rsc_location [^>]*id=")[^"]*/g) ?? [],
-  };
-  node.setPeer('member');
-  return node;
-}
+import { testEachVersion } from '@holdfast/simulated-drbd/test/command-pair.js';
+import { ORIGINAL, COPY, constraint, primary } from './primary-node.ts';
 
 testEachVersion('I/O is resumed only if the peer cannot be promoted', async (t, version) => {
   for (const [peer, isResumed] of [
@@ -136,6 +59,19 @@ testEachVersion(
     node.host.nodeAttributes.get('master-disk')?.set('hatwo', '10000');
     await node.monitor();
     t.same(node.constraints(), [ORIGINAL]);
+  },
+);
+
+testEachVersion(
+  'a disconnected primary without a disk does not bar its peer',
+  async (t, version) => {
+    const node = primary(version);
+    node.host.nodeAttributes.set('master-disk', new Map([['hatwo', '10000']]));
+    node.drbd.setDisk('haone', 'failing');
+    node.drbd.cutLink();
+    await node.monitor();
+    t.match(node.drbd.status('haone'), { role: 'Primary', disk: 'Diskless' });
+    t.same(node.constraints(), []);
   },
 );
 

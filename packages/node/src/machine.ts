@@ -15,7 +15,7 @@ import { ringTimesAfterReload } from './ring-times.ts';
 import { onSilenceEvent, updatePeerWatch } from './silences.ts';
 import type { NodeMachine } from './state.ts';
 import { isViewTrusted, onViewChecked } from './view-trust.ts';
-import { recordPeerFencing } from './vote-order.ts';
+import { hasLoneNodeGivenUpVote, recordPeerFencing } from './vote-order.ts';
 import { recordYielding } from './yielding.ts';
 import {
   askQuorum,
@@ -31,6 +31,8 @@ import {
 } from './routing.ts';
 import { arbitratorStanding } from '@holdfast/controller';
 
+const VOTE_ENDED = "the arbitrator's vote has ended";
+
 /** Processes one input at time `now` and returns the effects that the driver must perform, in order. */
 export function stepNode(state: NodeMachine, input: NodeInput, now: Instant): NodeEffect[] {
   const effects: NodeEffect[] = [];
@@ -43,10 +45,23 @@ export function stepNode(state: NodeMachine, input: NodeInput, now: Instant): No
 }
 
 function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeEffect[]): void {
-  // Expire the quorum device's vote before any decision can rely on it.
-  if (hasQdeviceVoteEnded(state, now)) toQdevice(state, { kind: 'tick' }, now, effects);
+  if (hasQdeviceVoteEnded(state, now)) expireVote(state, now, effects);
   route(state, input, now, effects);
   afterInput(state, now, effects);
+}
+
+/**
+ * Expires the quorum device's vote before any decision can rely on it. Quorum ends only when the ring has delivered
+ * that news, and after a stall, a fencing delay may be over at once, although the peer already has the vote.
+ */
+function expireVote(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
+  toQdevice(state, { kind: 'tick' }, now, out);
+  if (hasLoneNodeGivenUpVote(state)) withdrawFencing(state, VOTE_ENDED, now, out);
+}
+
+function withdrawFencing(state: NodeMachine, why: string, now: Instant, out: NodeEffect[]): void {
+  for (const target of [...state.fencer.jobs.keys()])
+    toFencer(state, { kind: 'withdraw', target, why }, now, out);
 }
 
 function route(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeEffect[]): void {
@@ -198,8 +213,7 @@ function tick(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
  */
 function refuseWaiting(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
   toExecutor(state, { kind: 'refuse-waiting' }, now, out);
-  for (const target of [...state.fencer.jobs.keys()])
-    toFencer(state, { kind: 'withdraw', target, why: REFUSED }, now, out);
+  withdrawFencing(state, REFUSED, now, out);
 }
 
 /** Resumes pending work after the members have agreed on a newer view and counted its votes. */

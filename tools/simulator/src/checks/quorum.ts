@@ -19,12 +19,23 @@ export function quorateMembers({ daemon }: Host): readonly number[] | undefined 
     trust,
   } = daemon.node;
   const isQuorate = view.kind === 'agreed' && quorum.kind === 'quorate' && trust.kind === 'sure';
-  return isQuorate && daemon.isCurrent() ? view.members : undefined;
+  return isQuorate && isActing(daemon) ? view.members : undefined;
+}
+
+/** A lone node that has announced the end of its vote is about to count that, and may only finish what it has begun. */
+function isActing(daemon: Daemon): boolean {
+  const { quorum, fencer } = daemon.node;
+  const isGivingUp =
+    quorum.members.length === 1 &&
+    quorum.passedOn === 'none' &&
+    quorumView(quorum).device?.isCounted === true;
+  return daemon.isCurrent() && !(isGivingUp && fencer.jobs.size === 0);
 }
 
 /** Returns the members of the node's partition if that partition counts the arbitrator's vote. */
 function votedMembers({ daemon }: Host): readonly number[] | undefined {
-  if (daemon?.isCurrent() !== true || daemon.node.trust.kind !== 'sure') return undefined;
+  if (daemon === undefined || !isActing(daemon) || daemon.node.trust.kind !== 'sure')
+    return undefined;
   const { view } = daemon.node.controller;
   const isCounted =
     view.kind === 'agreed' &&

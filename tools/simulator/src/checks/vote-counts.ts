@@ -220,9 +220,12 @@ class CountChecker {
   /** With an odd number of equal votes and a tie-breaker, a majority without the tie-breaker may have to give way. */
   #keepsQuorum(quorum: Quorum, breaksTies: boolean): boolean {
     const { expectedVotes } = quorum;
-    if (commonQuorateRing(quorum) === undefined) return false;
+    const previous = commonQuorateRing(quorum);
+    if (previous === undefined) return false;
+    // After the expected votes have been lowered, the members that were lost may be a majority by themselves.
+    const mayOthersWin = 2 * (previous.length - quorum.members.length) > expectedVotes;
     if (breaksTies && this.#hasTieBreaker(quorum) === true)
-      return 2 * this.#present(quorum) >= expectedVotes;
+      return 2 * this.#present(quorum) >= expectedVotes && !mayOthersWin;
     const hasOddTies = breaksTies && expectedVotes % 2 === 1 && this.#cluster.votes === undefined;
     return this.#hasMajority(quorum) && !hasOddTies;
   }

@@ -96,7 +96,8 @@ export class Volume {
           this.#dutiesOf(replica).watch(run),
         );
     });
-    world.on('powered-off', this.#waiveUnrecordedFailure.bind(this));
+    for (const event of ['powered-off', 'daemon-started'] as const)
+      world.on(event, this.#waiveUnrecordedFailure.bind(this));
     world.on('service-promoted', ({ resource }) => {
       if (resource === design.id) this.checkPrimary();
     });
@@ -192,16 +193,20 @@ export class Volume {
       );
   }
 
-  /** The manual names this risk: a blackout follows the failure of a disk before any monitor has recorded it. */
+  /** The manual names this risk: before any monitor has recorded the failure of a disk, its node and the other copy are lost. */
   #waiveUnrecordedFailure(): void {
-    if (this.replicas.some((each) => each.status() !== undefined)) return;
+    if (this.replicas.some((each) => (each.status()?.disk ?? 'Diskless') !== 'Diskless')) return;
     const isUnrecorded = (own: Replica): boolean =>
+      own.status() === undefined &&
       own.past.hasFailed &&
       this.writer.missingOn(own).length > 0 &&
       !own.files.has(FAILED_DISK_PATH) &&
       !isConstraintStored(this.replicaOn(own.peer), own.peer);
     if (this.replicas.some(isUnrecorded))
-      this.#parts.waivers.waive('one-quorum', 'a blackout has followed an unrecorded disk failure');
+      this.#parts.waivers.waive(
+        'one-quorum',
+        'both copies were lost after an unrecorded disk failure',
+      );
   }
 
   #dutiesOf(own: Replica): Duties<Copy> {

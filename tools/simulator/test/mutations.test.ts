@@ -25,6 +25,7 @@ const AREAS = [
   'reverted-fixes',
   'review-1',
   'review-2',
+  'review-3',
   'scheduler',
   'store',
   'tickets',

@@ -25,7 +25,12 @@ import {
   readStoppedPostgresView,
 } from './data/inventory.ts';
 import { endPostgresJob, postponePostgresJob, startPostgresJob } from './data/job.ts';
-import { hasPostgresFile, markPostgresAlone, readPostgresAlone } from './data/marks.ts';
+import {
+  hasPostgresFile,
+  markPostgresAlone,
+  notePostgresMark,
+  readPostgresAlone,
+} from './data/marks.ts';
 import { rememberPostgres } from './memory.ts';
 import { postgresConnection } from './server/query.ts';
 import { recordSolePostgresNode } from './replication/replication.ts';
@@ -144,6 +149,7 @@ async function startStandby(
     if (await isColdPostgresCopy(world, view, source)) await markPostgresAlone(world, undefined);
     const needed = plan ?? (await planPostgresReturn(world, source, view.states.has(view.self)));
     if (needed !== undefined) return rejoin(world, view, source, needed);
+    await notePostgresMark(world, 'followed', source.node);
   }
   // A former primary may have diverged from the current one, and must not follow it until that has been checked.
   const mayFollow = source !== undefined || (await readPostgresAlone(world)) === undefined;

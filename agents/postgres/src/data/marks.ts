@@ -30,7 +30,7 @@ export type PostgresMarks = {
   readonly past: string;
   /** The primary that this standby last followed was asynchronous, contrary to this node's settings. */
   readonly unawaited: string;
-  /** The node from which this server last streamed, unless it has been the primary since. */
+  /** The node that this server last began to follow without a divergence, unless it has been the primary since. */
   readonly followed: string;
 };
 

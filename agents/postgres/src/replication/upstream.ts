@@ -76,6 +76,7 @@ async function keepFollowing(
   }
   const restart = await restartIfUnableToFollow(world, following, upstream.value);
   if (restart !== undefined) return restart;
+  await notePostgresMark(world, 'followed', primary);
   if (await connectPostgresStandby(world, following, upstream.value)) {
     notReplicating('connecting');
     return undefined;

@@ -112,7 +112,8 @@ function updateService({ services, op }: AgentRun, node: PostgresNode, code: num
 
 /** A server that was started by hand counts as the cluster's primary once the cluster has chosen it. */
 function adoptServer({ services, op }: AgentRun, { server }: PostgresNode, code: number): void {
-  const isKept = code === OCF.promoted && op.parameters['CRM_meta_role'] === 'Promoted';
+  const isPromoted = code === OCF.promoted || code === OCF.promotedDegraded;
+  const isKept = isPromoted && op.parameters['CRM_meta_role'] === 'Promoted';
   const isChosen = isKept || (op.task === 'promote' && code === OCF.ok);
   if (isChosen && server?.isByHand === true && !server.isStandby)
     services.setPromoted(op.resource, true);

@@ -88,6 +88,10 @@ void t.test(
 
 void t.test('an absent standby keeps what a recovered snapshot lacks', { skip }, async (t) => {
   const pair = await pairFor(t);
+  // No monitor of this standby sees it streaming.
+  await pair.must(pair.cluster, 'hatwo', 'stop');
+  await pair.shell('rm -f hatwo/main.holdfast-followed');
+  await pair.must(pair.cluster, 'hatwo', 'start');
   await pair.shell(SNAPSHOT);
   await pair.sql('haone', 'insert into n values (2)');
   for (const node of ['haone', 'hatwo'] as const) await crash(pair, node);

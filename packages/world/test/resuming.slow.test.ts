@@ -40,6 +40,21 @@ void t.test(
   },
 );
 
+void t.test('a survivor that loses power before it has fenced its peer resumes again', (t) => {
+  const { world, haone, hatwo, kill, revive, owners } = site();
+  kill(haone);
+  kill(hatwo);
+  revive(hatwo, 70_000);
+  const isFencing = () => (hatwo.daemon?.node.fencer.jobs.size ?? 0) > 0;
+  for (let waitedMs = 0; !isFencing() && waitedMs < 30_000; waitedMs += 100) world.run(100);
+  world.run(200);
+  t.ok(isFencing());
+  kill(hatwo);
+  revive(hatwo, LONG_MS);
+  t.same(owners(), ['hatwo']);
+  t.end();
+});
+
 void t.test('a peer of 0.6.0 is not assumed to follow the implied policy', (t) => {
   const options = { hasArbitrator: true, properties: {}, previousRelease: ['haone'] };
   const { haone, hatwo, kill } = site(options);

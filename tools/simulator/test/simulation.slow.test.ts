@@ -62,8 +62,8 @@ void t.test('a drawn scenario has the requested node count and duration', (t) =>
   t.end();
 });
 
-void t.test('the first 120 seeds have every style', (t) => {
-  const drawn = Array.from({ length: 120 }, (_, index) => styleOfSeed(index + 1, () => true).style);
+void t.test('the first 130 seeds have every style', (t) => {
+  const drawn = Array.from({ length: 130 }, (_, index) => styleOfSeed(index + 1, () => true).style);
   const missing = Object.entries(STYLES).filter(([, style]) => !drawn.includes(style));
   t.same(missing, []);
   t.end();

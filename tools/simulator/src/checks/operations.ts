@@ -67,6 +67,9 @@ export function watchOrder(
       roles.set(`${node} ${resource}`, 'promoted');
     else if (rc === OCF.ok && ['start', 'monitor', 'migrate_from'].includes(task))
       roles.set(`${node} ${resource}`, 'started');
+    // As in Pacemaker, a resource counts as running again if its failed stop expires before the node has been fenced.
+    else if (task === 'stop' && rc !== OCF.ok && 'failure-timeout' in cluster.resourceDefaults)
+      roles.set(`${node} ${resource}`, 'started');
   });
   world.on('daemon-started', ({ node }) => {
     const { services } = world.host(node);

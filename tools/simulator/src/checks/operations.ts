@@ -48,6 +48,21 @@ function checkStart(world: World, roles: Roles, node: string, dependency: Depend
   );
 }
 
+/** As in Pacemaker, a failed resource counts as running if it is unmanaged, or once its failure has expired. */
+function watchFailures(
+  world: World,
+  { resourceDefaults }: ClusterDesign,
+  mayBeUnmanaged: () => boolean,
+): (place: string) => boolean {
+  const failed = new Set<string>();
+  world.on('operation-ended', ({ node, op: { resource }, rc }) => {
+    if (rc === OCF.ok || rc === OCF.notRunning) failed.delete(`${node} ${resource}`);
+    else if (rc !== OCF.promoted) failed.add(`${node} ${resource}`);
+  });
+  return (place) =>
+    failed.has(place) && (mayBeUnmanaged() || 'failure-timeout' in resourceDefaults);
+}
+
 /**
  * Reports `order` if a resource starts before what it depends on is ready, or if a dependency is stopped underneath it.
  * A resource is ready from the end of its start until the beginning of its stop. A crash does not change that, because
@@ -61,14 +76,12 @@ export function watchOrder(
   const dependencies = dependenciesOf(cluster);
   const roles: Roles = new Map();
   const starting = new Set<string>();
+  const countsAsRunning = watchFailures(world, cluster, isStopOrderWaived);
   world.on('operation-ended', ({ node, op: { resource, task }, rc }) => {
     starting.delete(`${node} ${resource}`);
     if (rc === OCF.promoted || (rc === OCF.ok && task === 'promote'))
       roles.set(`${node} ${resource}`, 'promoted');
     else if (rc === OCF.ok && ['start', 'monitor', 'migrate_from'].includes(task))
-      roles.set(`${node} ${resource}`, 'started');
-    // As in Pacemaker, a resource counts as running again if its failed stop expires before the node has been fenced.
-    else if (task === 'stop' && rc !== OCF.ok && 'failure-timeout' in cluster.resourceDefaults)
       roles.set(`${node} ${resource}`, 'started');
   });
   world.on('daemon-started', ({ node }) => {
@@ -100,7 +113,11 @@ export function watchOrder(
   };
   world.on('operation-started', ({ node, op: { resource, task } }) => {
     for (const dependency of dependencies) {
-      if (task === 'start' && resource === dependency.then)
+      if (
+        task === 'start' &&
+        resource === dependency.then &&
+        !countsAsRunning(`${node} ${dependency.first}`)
+      )
         checkStart(world, roles, node, dependency);
       if ((task === 'stop' || task === 'demote') && resource === dependency.first)
         checkStop(node, task, dependency);

@@ -3,7 +3,7 @@ import type { Performed } from '@holdfast/agent';
 import { OCF } from '@holdfast/base';
 import { noteStartByHand } from '../checks/absent-nodes.ts';
 import { hasSetup } from '../scenario/postgres.ts';
-import { DATA, OTHER_DATA } from './data.ts';
+import { DATA, type Data, OTHER_DATA } from './data.ts';
 import type { Ledger } from './ledger.ts';
 import { type PostgresNode, Server } from './server.ts';
 
@@ -23,16 +23,21 @@ export function watchBoots(node: PostgresNode, ledger: Ledger): void {
   });
 }
 
+/** With only recovery.signal, such a server ends its recovery and becomes a primary. */
+export function startOutsideCluster(node: PostgresNode, data: Data): Server {
+  const server = new Server(node, data, {});
+  noteStartByHand(node.host, node.site.resource);
+  if (server.isStandby && !node.has('standby.signal')) server.promote();
+  return server;
+}
+
 function startByUnit(node: PostgresNode, ledger: Ledger): void {
   const { data, files } = node;
   const isBroken = files.has(`${DATA}.incomplete`) || files.get(PID_FILE) === '';
   if (data === undefined || isBroken || node.isMisconfigured || !node.canWrite()) return;
-  const server = new Server(node, data, {});
-  noteStartByHand(node.host, node.site.resource);
+  const server = startOutsideCluster(node, data);
   // `checkUnitGuard` covers this case. A power cut during a promotion precedes the guard.
-  const endsRecovery = server.isStandby && !node.has('standby.signal');
-  if (endsRecovery) server.promote();
-  server.isByHand = endsRecovery || !server.isStandby;
+  server.isByHand = !node.has('standby.signal');
   if (server.isByHand) ledger.forgive('a unit has started a primary');
 }
 

@@ -1,6 +1,6 @@
 /** What an administrator does to a server or its data behind the agent's back. Most of it can lose commits. */
 import { between } from '@holdfast/world';
-import { noteStartByHand } from '../checks/absent-nodes.ts';
+import { startOutsideCluster } from '../postgres/boot.ts';
 import {
   copyData,
   createData,
@@ -11,7 +11,7 @@ import {
   STRAY_FILE,
   withCommit,
 } from '../postgres/data.ts';
-import { type PostgresNode, Server } from '../postgres/server.ts';
+import type { PostgresNode } from '../postgres/server.ts';
 import { alterSystem } from '../postgres/settings.ts';
 import { databaseStep, drawOneOf, standbyOf, type Target } from './postgres-step.ts';
 import type { StepKinds } from './step-kind.ts';
@@ -102,8 +102,7 @@ function startByHand({ node, database }: Target): void {
   database.ledger.forgive('a server was started by hand');
   if (node.random.chance(1, 3)) alterSystem(node, 'synchronous_commit', "'off'");
   if (node.random.chance(1, 2)) node.files.delete(`${DATA}/standby.signal`);
-  new Server(node, node.data, {}).isByHand = true;
-  noteStartByHand(node.host, database.resource);
+  startOutsideCluster(node, node.data).isByHand = true;
 }
 
 function promoteByHand(target: Target): void {

@@ -31,10 +31,13 @@ export function watchPowerOnOrder(world: World): void {
   const created = new WeakMap<PowerOn, { readonly at: number; readonly revision: number }>();
   const stored = new WeakMap<NodeMachine, number>();
   world.on('stepped', ({ node, machine, input }) => {
-    if (input?.kind === 'power-on-stored') stored.set(machine, input.revision);
+    // The records with which a daemon starts come from its disk.
+    const at = stored.has(machine) ? world.now() : -Infinity;
+    const revision =
+      input?.kind === 'power-on-stored' ? input.revision : (stored.get(machine) ?? 0);
+    stored.set(machine, revision);
     for (const record of machine.fencer.powerOns) {
-      if (!created.has(record))
-        created.set(record, { at: world.now(), revision: stored.get(machine) ?? 0 });
+      if (!created.has(record)) created.set(record, { at, revision });
       const why = record.run && whyStaysOff(machine, record);
       if (why !== undefined)
         world.report('early-power-on', `${node} switches ${record.target} on, although ${why}`);

@@ -80,12 +80,11 @@ export function resourceHealth(
  * was stopped on purpose does not count, and a job may ask while its own timer is starting or stopping.
  */
 export function isServiceActive(local: Local, name: string): boolean | undefined {
-  const service = clusterServices(local.found).find((each) => each.name === name);
   // An ID takes precedence over a service of the same name.
-  return (
-    isResourceActive(local, name) ??
-    (service && isResourceActive(local, placedResourceOf(service).xmlId))
-  );
+  const isActive = isResourceActive(local, name);
+  if (isActive !== undefined) return isActive;
+  const service = clusterServices(local.found).find((each) => each.name === name);
+  return service && isResourceActive(local, placedResourceOf(service).xmlId);
 }
 
 function isResourceActive(local: Local, id: string): boolean | undefined {

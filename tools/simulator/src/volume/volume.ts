@@ -96,8 +96,8 @@ export class Volume {
           this.#dutiesOf(replica).watch(run),
         );
     });
-    for (const event of ['powered-off', 'daemon-started'] as const)
-      world.on(event, this.#waiveUnrecordedFailure.bind(this));
+    world.on('powered-off', this.#waiveUnrecordedFailure.bind(this));
+    world.on('daemon-started', this.#waiveUnrecordedFailure.bind(this));
     world.on('service-promoted', ({ resource }) => {
       if (resource === design.id) this.checkPrimary();
     });

@@ -2,8 +2,8 @@
  * Checks what a partition that may act believes about absent nodes. A wrong belief is reported at once, without waiting
  * for the further faults that would turn it into two owners.
  */
-import { everyResource, isCibNodeDaemonStopped, isCibNodeDown } from '@holdfast/cib';
-import { leftActiveWarnings } from '@holdfast/controller';
+import { clusterOption, everyResource, isCibNodeDaemonStopped, isCibNodeDown } from '@holdfast/cib';
+import { type ControllerState, leftActiveWarnings } from '@holdfast/controller';
 import type { NodeMachine } from '@holdfast/node';
 import type { Daemon, Host, World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
@@ -105,6 +105,12 @@ export function watchReleasedResources(world: World, waivers: Waivers): void {
   });
 }
 
+/** Such a partition only restarts what was already running. */
+function isFrozen(controller: ControllerState | undefined): boolean {
+  if (controller === undefined || controller.quorum.kind === 'quorate') return false;
+  return clusterOption(controller.store.configuration, 'no-quorum-policy') === 'freeze';
+}
+
 /** Reports `unreported` if the cluster does not tell operators or agents about a risk that it has to tell them about. */
 export function watchRiskReports(world: World): void {
   /** The nodes that have been in a ring with another node since they booted. */
@@ -115,9 +121,11 @@ export function watchRiskReports(world: World): void {
     ({ node, membership }) => membership.members.length > 1 && accompanied.add(node),
   );
   world.on('operation-started', ({ node, op }) => {
-    const own = world.host(node).daemon?.node.controller.replica.nodes.get(node);
+    const controller = world.host(node).daemon?.node.controller;
+    const own = controller?.replica.nodes.get(node);
     if (
       op.task === 'start' &&
+      !isFrozen(controller) &&
       op.agent.class !== 'stonith' &&
       !accompanied.has(node) &&
       own?.transientAttributes['holdfast-resumed'] !== 'current' &&

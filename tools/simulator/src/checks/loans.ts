@@ -54,6 +54,7 @@ class LoanChecker {
   /** True from a healing with a loan until something happens that may remove the address. */
   #mustBeHeld = false;
   #wasHealed = true;
+  #lastBorrowers: readonly Host[] = [];
   #hasFalseAlarm = false;
   /** The owner of the address, if the cluster was idle until the owner hung or died. */
   #lender: Host | undefined;
@@ -211,6 +212,13 @@ class LoanChecker {
     this.#wasHealed = isHealed;
     if (!isHealed || this.#lasts('healed', isHealed, HEALING_MS)) this.#mustBeHeld = false;
     if (!isHealed) this.#stopwatch.heldMs('healed', false);
+    // A borrower must give the address up if an administrator bars its node, even if no other node has it.
+    if (
+      this.#lastBorrowers.length > 0 &&
+      this.#lastBorrowers.every((host) => this.#obstacleFor(host) !== undefined)
+    )
+      this.#mustBeHeld = false;
+    this.#lastBorrowers = this.#borrowers();
     const isPowered = this.#world.hosts.every((host) => host.isPowered() && !host.isBooting());
     if (this.#mustBeHeld && isPowered && holders === 0)
       this.#world.report('no-holder', `no node has ${this.#address} after the healing`);

@@ -128,6 +128,8 @@ function runByHand({ replica, step }: Target): void {
   const { value = '', forMs = 0 } = step;
   if (value === 'down' && replica.status()?.role !== 'Secondary') return;
   replica.command(value);
+  const service = replica.host.services.get(replica.design.id);
+  if (value === 'down' && service !== undefined) service.isHealthy = false;
   if (value === 'down') return;
   replica.host.later(forMs, () => {
     replica.command('connect');

@@ -10,12 +10,11 @@ import type { Scenario } from '#src/scenario/scenario.js';
 import { SMALL_SCENARIO } from './support/small-scenario.ts';
 
 const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
-const MUTATION = 'fencer-one-device-of-a-level-suffices';
+const MUTATION = 'no-fence-wait';
 
-/** With the mutation, only one of the two power supplies is switched off. Only the crash is needed to show that. */
+/** With the mutation, the recovery does not wait for the fencing. Only the crash is needed to show that. */
 const FAILING: Scenario = {
   ...SMALL_SCENARIO,
-  cluster: { ...SMALL_SCENARIO.cluster, fencing: 'dual-pdu' },
   steps: [
     { atMs: 100, kind: 'write', value: 'attribute' },
     { atMs: 300, kind: 'cleanup' },

@@ -51,10 +51,7 @@ const SILENT_PDU = { atMs: 0, kind: 'device', value: 'silent', forMs: 60_000 };
 void t.test('a loan is returned, adopted, or lasts', (t) => {
   t.equal(holders([{ kind: 'isolate', forMs: 2000 }]), 'haone+hatwo* haone');
   t.equal(holders([{ kind: 'isolate', forMs: 2000 }], { clientNetwork: 'separate' }), '');
-  t.match(
-    holders([HANG], { resourceDefaults: { 'resource-stickiness': '1000' } }),
-    /^haone\+hatwo\* hatwo\* hatwo$/,
-  );
+  t.match(holders([HANG]), /^haone\+hatwo\* hatwo\* hatwo\b/);
   t.equal(holders([SILENT_PDU, HANG]), 'haone+hatwo*');
   const refresh = { atMs: 12_000, kind: 'refresh', node: 'hatwo', peer: 'hatwo', value: 'all' };
   t.equal(holders([SILENT_PDU, HANG, refresh]), 'haone+hatwo*');

@@ -3,6 +3,9 @@ import { OCF } from '@holdfast/base';
 import type { World } from '@holdfast/world';
 import { type ClusterDesign, isPromotable, primitivesOf } from '../scenario/scenario.ts';
 
+/** A wrong clock may shorten `failure-timeout` by this much. */
+const CLOCK_ERROR_MS = 5000;
+
 /** `then` needs `first`, in the promoted role if `needsPromotion` is set. */
 type Dependency = {
   readonly first: string;
@@ -54,13 +57,18 @@ function watchFailures(
   { resourceDefaults }: ClusterDesign,
   mayBeUnmanaged: () => boolean,
 ): (place: string) => boolean {
-  const failed = new Set<string>();
+  const timeoutMs = Number.parseInt(resourceDefaults['failure-timeout'] ?? '') * 1000 || Infinity;
+  const failedSince = new Map<string, number>();
   world.on('operation-ended', ({ node, op: { resource }, rc }) => {
-    if (rc === OCF.ok || rc === OCF.notRunning) failed.delete(`${node} ${resource}`);
-    else if (rc !== OCF.promoted) failed.add(`${node} ${resource}`);
+    const place = `${node} ${resource}`;
+    if (rc === OCF.ok || rc === OCF.notRunning) failedSince.delete(place);
+    else if (rc !== OCF.promoted) failedSince.getOrInsert(place, world.now());
   });
-  return (place) =>
-    failed.has(place) && (mayBeUnmanaged() || 'failure-timeout' in resourceDefaults);
+  return (place) => {
+    const since = failedSince.get(place);
+    if (since === undefined) return false;
+    return mayBeUnmanaged() || world.now() >= since + timeoutMs - CLOCK_ERROR_MS;
+  };
 }
 
 /**

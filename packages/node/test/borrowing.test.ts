@@ -21,6 +21,7 @@ const FACTS: StandbyFacts = {
     isStartedHere: false,
     isUnprobed: false,
     isReady: true,
+    isUnmanaged: false,
     eligible: [ONE, TWO],
     borrowers: [],
   },
@@ -146,6 +147,15 @@ void t.test('a loan ends if it is no longer allowed or wanted', (t) => {
   const failing = new Node({}, { borrow: FAILED }).loseOwner().run(5000);
   t.same(failing.events, ['loan-failed']);
   t.match(failing.tasks.join(), /borrow,return/);
+  t.end();
+});
+
+void t.test('a loan does not expire while maintenance prevents the start', (t) => {
+  const unmanaged = { owners: [], isUnmanaged: true, eligible: [TWO] };
+  const node = new Node().loseOwner().learn(unmanaged, 'down').run(600_000);
+  t.notOk(node.tasks.includes('return'));
+  t.ok(node.learn({ owners: [] }, 'down').run(59_000).hasLoan, 'the cluster gets its full time');
+  t.notOk(node.run(2000).hasLoan);
   t.end();
 });
 

@@ -174,7 +174,7 @@ export {
   separationOf,
   tiedResources,
 } from './service/addresses.ts';
-export { eligibleBorrowers, isUnprobedOn } from './service/borrowers.ts';
+export { eligibleBorrowers, isLoanUnmanaged, isUnprobedOn } from './service/borrowers.ts';
 export type { HoldReason, ResourceHold } from './model/node-and-resource.ts';
 export { HOLD_PREFIX, resourceHolds } from './service/holds.ts';
 export {

@@ -25,7 +25,7 @@ const CLUSTER: ClusterDesign = {
 function holders(faults: readonly Partial<Step>[], design: Partial<ClusterDesign> = {}): string {
   const steps = faults.map((fault) => ({ atMs: 2000, kind: '', node: 'haone', ...fault }));
   const scenario = {
-    seed: 1,
+    seed: 2,
     level: 'memberships',
     cluster: { ...CLUSTER, ...design },
     steps,
@@ -51,10 +51,28 @@ const SILENT_PDU = { atMs: 0, kind: 'device', value: 'silent', forMs: 60_000 };
 void t.test('a loan is returned, adopted, or lasts', (t) => {
   t.equal(holders([{ kind: 'isolate', forMs: 2000 }]), 'haone+hatwo* haone');
   t.equal(holders([{ kind: 'isolate', forMs: 2000 }], { clientNetwork: 'separate' }), '');
-  t.match(holders([HANG]), /^haone\+hatwo\* hatwo\* hatwo\b/);
+  t.match(
+    holders([HANG], { resourceDefaults: { 'resource-stickiness': '1000' } }),
+    /^haone\+hatwo\* hatwo\* hatwo$/,
+  );
   t.equal(holders([SILENT_PDU, HANG]), 'haone+hatwo*');
   const refresh = { atMs: 12_000, kind: 'refresh', node: 'hatwo', peer: 'hatwo', value: 'all' };
   t.equal(holders([SILENT_PDU, HANG, refresh]), 'haone+hatwo*');
+  t.end();
+});
+
+void t.test('maintenance leaves a loan in place, and standby ends it', (t) => {
+  const after = (step: Partial<Step>): string =>
+    holders([
+      SILENT_PDU,
+      HANG,
+      { atMs: 12_000, node: 'hatwo', peer: 'hatwo', forMs: 60_000, ...step },
+    ]);
+  t.equal(after({ kind: 'maintenance' }), 'haone+hatwo*');
+  t.equal(after({ kind: 'node-maintenance' }), 'haone+hatwo*');
+  t.equal(after({ kind: 'node-maintenance', node: 'haone' }), 'haone+hatwo*');
+  t.equal(after({ kind: 'unmanage', target: 'vip' }), 'haone+hatwo*');
+  t.equal(after({ kind: 'standby' }), 'haone+hatwo* haone');
   t.end();
 });
 

@@ -16,7 +16,8 @@ export function trackLender(turn: Turn, standby: Standby): void {
   const { state, now } = turn;
   const other = standby.facts.owners.find((node) => node !== state.self);
   const isLost = standby.lender !== undefined && state.facts.peers.get(standby.lender) === 'lost';
-  standby.vacantSince = other === undefined && !isLost ? (standby.vacantSince ?? now) : undefined;
+  const isVacant = other === undefined && !isLost && !standby.facts.isUnmanaged;
+  standby.vacantSince = isVacant ? (standby.vacantSince ?? now) : undefined;
   standby.lender = other ?? standby.lender;
   if (other === undefined && isLenderOutdated(turn, standby)) standby.lender = undefined;
 }

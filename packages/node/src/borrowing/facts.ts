@@ -16,6 +16,7 @@ import {
   hotStandbys,
   hotStandbyState,
   instanceParameters,
+  isLoanUnmanaged,
   isUnprobedOn,
   readClusterStatus,
   topAncestorOf,
@@ -61,18 +62,19 @@ export function readStandbys(
   const self = cluster.nodes.find((node) => node.name === name);
   if (self === undefined) return [];
   const checks = checkedServices(cluster);
-  const peers = cluster.nodes
-    .filter((node) => node !== self && node.isOnline)
-    .map((node) => node.name);
   return hotStandbys(cluster)
     .filter(({ addresses }) => addresses.length > 0)
     .map((standby) => {
       const { clone, addresses, limitMs } = standby;
-      const borrower = standbys.get(clone.id)?.loan === undefined ? undefined : self;
+      const borrowers = cluster.nodes.filter((node) =>
+        node === self
+          ? standbys.get(clone.id)?.loan !== undefined
+          : node.isOnline && reportedLoans(controller, node.name).includes(clone.id),
+      );
       // An owner with 0.6.0 would not announce the addresses after a loan.
       const eligible = hasPreviousRelease(controller)
         ? []
-        : eligibleBorrowers(cluster, standby, borrower);
+        : eligibleBorrowers(cluster, standby, borrowers);
       return {
         id: clone.id,
         addresses: addresses.map((address) => ({
@@ -89,8 +91,9 @@ export function readStandbys(
         ),
         isUnprobed: addresses.some((address) => isUnprobedOn(address, self)),
         isReady: hotStandbyState(clone, self) !== 'failing' || isUnprobedOn(clone, self),
+        isUnmanaged: isLoanUnmanaged(standby, self),
         eligible: eligible.map((node) => node.name),
-        borrowers: peers.filter((peer) => reportedLoans(controller, peer).includes(clone.id)),
+        borrowers: borrowers.filter((node) => node !== self).map((node) => node.name),
       };
     });
 }

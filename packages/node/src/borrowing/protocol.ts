@@ -23,6 +23,8 @@ export type StandbyFacts = {
   readonly isUnprobed: boolean;
   /** False if this node's instance is known not to serve the clients. */
   readonly isReady: boolean;
+  /** Whether maintenance prevents the cluster from starting the addresses on this node. */
+  readonly isUnmanaged: boolean;
   /** The nodes that may borrow, in the order in which they do so. */
   readonly eligible: readonly NodeName[];
   /** The other members that report a loan. */

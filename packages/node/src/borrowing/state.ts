@@ -23,7 +23,7 @@ export type Standby = {
   facts: StandbyFacts;
   /** The other node that has the addresses, or had them when it was lost. */
   lender: NodeName | undefined;
-  /** Since when no other node has had the addresses, and the lender has not been waiting for its fencing. */
+  /** Since when no other node has had the addresses, and neither a pending fencing nor maintenance has delayed their start. */
   vacantSince: number | undefined;
   evidence: Evidence | undefined;
   loan: Loan | undefined;

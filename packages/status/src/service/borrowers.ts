@@ -13,14 +13,32 @@ import { clientLinkState, tiedResources } from './addresses.ts';
 import { type HotStandby, hotStandbyState, isInstanceRunning } from './hot-standby.ts';
 
 /**
- * Returns the nodes that may borrow the addresses, in the order in which they do so. `borrower` already has a loan. It
- * stays eligible if the clients overload it, and if a refresh has erased the state of its instance, because the next probe
- * may wait for the fencing. It then comes last, because the other nodes do not regard it as eligible.
+ * Returns the nodes that may borrow the addresses, in the order in which they do so. The `borrowers` already have a loan.
+ * They stay eligible during maintenance, if the clients overload them, and if a refresh has erased the state of their
+ * instances, because the next probe may wait for the fencing. They then come last, in the same order on every node.
  */
 export function eligibleBorrowers(
   cluster: Cluster,
   standby: HotStandby,
-  borrower?: ClusterNode,
+  borrowers: readonly ClusterNode[] = [],
+): readonly ClusterNode[] {
+  const unmanaged = borrowers.filter((node) => isLoanUnmanaged(standby, node));
+  return [...new Set([...managedBorrowers(cluster, standby, borrowers), ...unmanaged])];
+}
+
+/** Maintenance leaves a loan in place, as it does a resource. An administrator often enables it to repair the owner. */
+export function isLoanUnmanaged({ addresses }: HotStandby, borrower: ClusterNode): boolean {
+  return borrower.isMaintenance || addresses.some(isUnmanaged);
+}
+
+function isUnmanaged({ isManaged, active }: ClusterResource): boolean {
+  return !isManaged || active.some(({ isMaintenance }) => isMaintenance);
+}
+
+function managedBorrowers(
+  cluster: Cluster,
+  standby: HotStandby,
+  borrowers: readonly ClusterNode[],
 ): readonly ClusterNode[] {
   const { addresses } = standby;
   const clones = tiedResources(cluster)(standby.clone).filter(
@@ -30,18 +48,19 @@ export function eligibleBorrowers(
   if (clones.some(({ variant, isPromotable }) => variant !== 'clone' || isPromotable)) return [];
   const isStopped = intendedStops(cluster);
   const isMovable = (address: ClusterResource): boolean =>
-    address.agent?.provider === 'holdfast' &&
-    address.isManaged &&
-    !isStopped(address, 'start') &&
-    !address.active.some(({ isMaintenance }) => isMaintenance);
-  if (!addresses.every(isMovable) || clones.some(({ isMaintenance }) => isMaintenance)) return [];
+    address.agent?.provider === 'holdfast' && !isUnmanaged(address) && !isStopped(address, 'start');
+  if (!addresses.every(isMovable)) return [];
+  const mayBegin = !clones.some(({ isMaintenance }) => isMaintenance);
   const able = cluster.nodes.filter(
-    (node) => hasAvailableNodeStatus(node) && mayRunAll(cluster, addresses, node),
+    (node) =>
+      (mayBegin || borrowers.includes(node)) &&
+      hasAvailableNodeStatus(node) &&
+      mayRunAll(cluster, addresses, node),
   );
   const isReady = (node: ClusterNode): boolean =>
     clones.every((clone) => hotStandbyState(clone, node) !== 'failing');
   const mayKeep = (node: ClusterNode): boolean =>
-    node === borrower &&
+    borrowers.includes(node) &&
     clones.every((clone) => isInstanceRunning(clone, node) || isUnprobedOn(clone, node));
   return [...new Set([...able.filter(isReady), ...able.filter(mayKeep)])];
 }

@@ -1,21 +1,14 @@
 /**
  * Checks the borrowing of a hot standby's addresses. Within a second of any healing, exactly one node has each address,
- * and the clients learn which one soon afterward. A node that may not run an address does not borrow it, and no loan
- * counts as a conflict. An address leaves an instance whose check fails. It is borrowed soon after its owner has hung
+ * and the clients learn which one soon afterward. A node that may not run an address does not borrow it,
+ * maintenance does not end a loan, and no loan counts as a conflict. An address leaves an instance whose check fails. It is borrowed soon after its owner has hung
  * or died, but never from an owner that serves.
  */
-import { MINUS_INFINITY } from '@holdfast/base';
-import { clusterOption, type Configuration, everyResource, mergeNvSets } from '@holdfast/cib';
-import { hasPreviousRelease } from '@holdfast/controller';
 import { readNodeActivity } from '@holdfast/node';
 import { type Host, serviceModel, type World } from '@holdfast/world';
-import {
-  type ClusterDesign,
-  primitivesOf,
-  type ResourceDesign,
-  topIdOf,
-} from '../scenario/scenario.ts';
+import { type ClusterDesign, primitivesOf } from '../scenario/scenario.ts';
 import { watchFastChecks } from './fast-checks.ts';
+import { obstaclesFor, type Obstacles, type Service } from './loan-obstacles.ts';
 import { Stopwatch } from './stopwatch.ts';
 
 const POLL_MS = 50;
@@ -29,8 +22,6 @@ const BORROW_MS = 3000;
 /** A node that has just recovered is avoided for 3 s. After false alarms, the ordinary check's 20 s apply. */
 const FAST_MS = 6000;
 const PATIENT_MS = 50_000;
-
-type Service = { readonly clone: ResourceDesign; readonly addresses: ResourceDesign };
 
 /** Also sets up the world's model of the hot standby, if the cluster has one. */
 export function watchLoans(world: World, { resources, clientNetwork }: ClusterDesign): void {
@@ -55,6 +46,8 @@ class LoanChecker {
   #mustBeHeld = false;
   #wasHealed = true;
   #lastBorrowers: readonly Host[] = [];
+  /** When two nodes last had the address. */
+  #sharedAt = -Infinity;
   #hasFalseAlarm = false;
   /** The owner of the address, if the cluster was idle until the owner hung or died. */
   #lender: Host | undefined;
@@ -66,7 +59,7 @@ class LoanChecker {
     this.#address = address;
     world.on('effect', ({ node, effect }) => {
       if (effect.kind !== 'loan-task' || effect.task.kind !== 'borrow') return;
-      const obstacle = this.#obstacleFor(world.host(node));
+      const obstacle = this.#obstacles(world.host(node)).toBorrow;
       if (world.loans.isBorrowedBy(node, address)) return;
       if (obstacle !== undefined)
         world.report('forbidden-loan', `${node} borrows ${address}, although ${obstacle}`);
@@ -115,7 +108,10 @@ class LoanChecker {
         'not-announced',
         `${names.join()} has ${address}, but the clients still send to ${announcer ?? ''}`,
       );
+    if (names.length > 1) this.#sharedAt = world.now();
     this.#checkHeld(isHealed, names.length);
+    this.#checkUnmanagedLoans(borrowers);
+    this.#lastBorrowers = borrowers;
     this.#checkBorrowers(borrowers);
     this.#checkFailingHolder(isHealed);
     this.#checkLoanBegins(isHealed);
@@ -131,10 +127,30 @@ class LoanChecker {
     for (const host of world.hosts) {
       const obstacle =
         borrowers.includes(host) && host.daemon?.isCurrent() === true && !this.#awaitsRetry()
-          ? this.#obstacleFor(host)
+          ? this.#obstacles(host).toKeep
           : undefined;
       if (this.#lasts(host.name, obstacle !== undefined, HEALING_MS))
         world.report('forbidden-loan', `${host.name} keeps ${address}, although ${obstacle ?? ''}`);
+    }
+  }
+
+  /** A node that is alone in its view has no other node to give the address to. */
+  #checkUnmanagedLoans(borrowers: readonly Host[]): void {
+    const [world, address] = [this.#world, this.#address];
+    for (const host of world.hosts) {
+      const controller = host.daemon?.node.controller;
+      const mustKeep =
+        controller?.view.kind === 'agreed' &&
+        controller.view.members.length === 1 &&
+        controller.safeMode.own === undefined &&
+        isStaying(host) &&
+        !this.#awaitsRetry() &&
+        this.#obstacles(host).isUnmanaged &&
+        world.loans.holders(address).every((holder) => holder === host);
+      const wasBorrower = this.#lastBorrowers.includes(host);
+      const isDropped = wasBorrower && !borrowers.includes(host) && !host.services.get(address);
+      if (mustKeep && isDropped && world.now() > this.#sharedAt + HEALING_MS)
+        world.report('no-holder', `${host.name} gives up ${address} during maintenance`);
     }
   }
 
@@ -148,7 +164,7 @@ class LoanChecker {
           (host) =>
             host.name === name &&
             this.#resultOn(host) === 'failed' &&
-            this.#obstacleFor(host) === undefined,
+            this.#obstacles(host).toBorrow === undefined,
         ),
       );
     const spare =
@@ -170,7 +186,7 @@ class LoanChecker {
   }
 
   #isSpare(host: Host): boolean {
-    return this.#resultOn(host) === 'passed' && this.#obstacleFor(host) === undefined;
+    return this.#resultOn(host) === 'passed' && this.#obstacles(host).toBorrow === undefined;
   }
 
   /** Returns true if the host would get a response from a working service at the address. */
@@ -212,13 +228,12 @@ class LoanChecker {
     this.#wasHealed = isHealed;
     if (!isHealed || this.#lasts('healed', isHealed, HEALING_MS)) this.#mustBeHeld = false;
     if (!isHealed) this.#stopwatch.heldMs('healed', false);
-    // A borrower must give the address up if an administrator bars its node, even if no other node has it.
+    // A borrower must give the address up after a standby, a ban or a stop, even if no other node has it.
     if (
       this.#lastBorrowers.length > 0 &&
-      this.#lastBorrowers.every((host) => this.#obstacleFor(host) !== undefined)
+      this.#lastBorrowers.every((host) => this.#obstacles(host).toKeep !== undefined)
     )
       this.#mustBeHeld = false;
-    this.#lastBorrowers = this.#borrowers();
     const isPowered = this.#world.hosts.every((host) => host.isPowered() && !host.isBooting());
     if (this.#mustBeHeld && isPowered && holders === 0)
       this.#world.report('no-holder', `no node has ${this.#address} after the healing`);
@@ -249,12 +264,8 @@ class LoanChecker {
     return this.#stopwatch.heldMs(condition, holds) >= lengthMs;
   }
 
-  /** Reads the node's own configuration, without the code that the daemon uses for this decision. */
-  #obstacleFor({ name, daemon }: Host): string | undefined {
-    const controller = daemon?.node.controller;
-    if (controller?.view.kind !== 'agreed') return undefined;
-    if (hasPreviousRelease(controller)) return 'a node has the previous release';
-    return configuredObstacle(controller.store.configuration, name, this.#service);
+  #obstacles(host: Host): Obstacles {
+    return obstaclesFor(host, this.#service);
   }
 }
 
@@ -269,35 +280,4 @@ function isCalm({ daemon }: Host): boolean {
     Object.keys(transientAttributes).some((name) => /^fail-count-(vip|proxy)/.test(name)),
   );
   return quorum.kind === 'quorate' && safeMode.own === undefined && !hasFailures;
-}
-
-function configuredObstacle(
-  configuration: Configuration,
-  node: string,
-  { clone, addresses }: Service,
-): string | undefined {
-  const ids = [topIdOf(clone), topIdOf(addresses)];
-  const attributes = mergeNvSets(
-    configuration.nodes.find(({ name }) => name === node)?.attributes ?? [],
-  );
-  const metaOf = (id: string, name: string): string | undefined =>
-    mergeNvSets(
-      [...everyResource(configuration.resources)].find((each) => each.id === id)?.meta ?? [],
-    ).get(name);
-  const obstacles = {
-    'it is in standby': attributes.get('standby') === 'on',
-    'it is in maintenance': attributes.get('maintenance') === 'on',
-    'the cluster is in maintenance': clusterOption(configuration, 'maintenance-mode'),
-    'the service is stopped': ids.some((id) => metaOf(id, 'target-role') === 'Stopped'),
-    'the address is unmanaged': metaOf(topIdOf(addresses), 'is-managed') === 'false',
-    'it is banned': configuration.constraints.some(
-      (each) =>
-        each.kind === 'location' &&
-        each.node === node &&
-        each.score === MINUS_INFINITY &&
-        each.what.kind === 'resource' &&
-        ids.includes(each.what.id),
-    ),
-  };
-  return Object.entries(obstacles).find(([, applies]) => applies)?.[0];
 }

@@ -4,7 +4,9 @@
  * and the simulator runs it with simulated ones.
  */
 import type { Instant } from '@holdfast/base';
+import { clusterOption } from '@holdfast/cib';
 import { isPowerQueryCall } from '@holdfast/power-monitor';
+import { hasGivenUpDeviceVote } from '@holdfast/quorum';
 import { toBorrowing, updateBorrowing } from './borrowing/connection.ts';
 import { pairUpdates } from './neighbor.ts';
 import { delayUpdates, powerMonitorUpdates } from './power.ts';
@@ -15,7 +17,7 @@ import { ringTimesAfterReload } from './ring-times.ts';
 import { onSilenceEvent, updatePeerWatch } from './silences.ts';
 import type { NodeMachine } from './state.ts';
 import { isViewTrusted, onViewChecked } from './view-trust.ts';
-import { hasLoneNodeGivenUpVote, recordPeerFencing } from './vote-order.ts';
+import { recordPeerFencing } from './vote-order.ts';
 import { recordYielding } from './yielding.ts';
 import {
   askQuorum,
@@ -52,11 +54,13 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
 
 /**
  * Expires the quorum device's vote before any decision can rely on it. Quorum ends only when the ring has delivered
- * that news, and after a stall, a fencing delay may be over at once, although the peer already has the vote.
+ * that news, and after a stall, a fencing delay may be over at once, although another partition already has the vote.
  */
 function expireVote(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
   toQdevice(state, { kind: 'tick' }, now, out);
-  if (hasLoneNodeGivenUpVote(state)) withdrawFencing(state, VOTE_ENDED, now, out);
+  const policy = clusterOption(state.controller.store.configuration, 'no-quorum-policy');
+  if (hasGivenUpDeviceVote(state.quorum) && policy !== 'ignore')
+    withdrawFencing(state, VOTE_ENDED, now, out);
 }
 
 function withdrawFencing(state: NodeMachine, why: string, now: Instant, out: NodeEffect[]): void {

@@ -38,9 +38,3 @@ export function doesFencingNeedVote({ config, quorum, controller }: NodeMachine)
     clusterOption(controller.store.configuration, 'no-quorum-policy') !== 'ignore'
   );
 }
-
-/** Returns true if this node is alone, needs the vote, and has announced that it has none. */
-export function hasLoneNodeGivenUpVote(state: NodeMachine): boolean {
-  const { members, passedOn } = state.quorum;
-  return members.length === 1 && passedOn === 'none' && doesFencingNeedVote(state);
-}

@@ -10,6 +10,7 @@ export type {
 } from './protocol.ts';
 export {
   doesDeviceDecide,
+  hasGivenUpDeviceVote,
   isQuorumOnlyWaiting,
   isQuorumAwaitingDevice,
   quorumInfo,

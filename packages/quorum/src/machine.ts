@@ -128,8 +128,9 @@ function onDevice(
  * Multicasts a vote if it has changed. The vote is compared with the last one sent rather than the last one counted,
  * because the previous multicast may still be in flight.
  */
-function passOn(state: QuorumState, cast: QuorumDeviceVote): QuorumEffect[] {
+function passOn(state: QuorumState, heard: QuorumDeviceVote): QuorumEffect[] {
   const { config, members, ringSeq, pendingUntil } = state;
+  const cast = heard === 'none' && mustEachMemberHaveVote(state) ? 'no' : heard;
   // In every ring, members running version 0.1 wait for a vote from each node that has a device.
   const isAwaited = members.some(({ id, info }) => id === config.self && info.hasDevice);
   const isWaiting = isAwaited || pendingUntil !== undefined;
@@ -137,6 +138,19 @@ function passOn(state: QuorumState, cast: QuorumDeviceVote): QuorumEffect[] {
   if (last === cast) return [];
   state.passedOn = cast;
   return [{ kind: 'order', order: { kind: 'device', ringSeq, cast } }];
+}
+
+/**
+ * A member cannot rely on another member's vote, because a stalled daemon stays in the ring, and does not report that
+ * its vote has expired. With `master_wins`, the administrator has asked for one vote to be enough.
+ */
+function mustEachMemberHaveVote(state: QuorumState): boolean {
+  const { config, members, expectedVotes } = state;
+  return (
+    members.length > 1 &&
+    config.device?.masterWins === false &&
+    doesDeviceDecide(state, expectedVotes)
+  );
 }
 
 /**

@@ -178,6 +178,13 @@ export function doesDeviceDecide(state: QuorumState, expectedVotes: number): boo
   return config.device.masterWins || total >= votesNeeded(config, expectedVotes, total);
 }
 
+/** Returns true if this node has announced the end of a vote without which its partition is not quorate. */
+export function hasGivenUpDeviceVote(state: QuorumState): boolean {
+  const { passedOn, members, expectedVotes } = state;
+  const isDecisive = passedOn === 'no' || (passedOn === 'none' && members.length === 1);
+  return isDecisive && doesDeviceDecide(state, expectedVotes);
+}
+
 /**
  * Returns true if the partition has enough votes: by a majority that no other partition can override, by winning a
  * tie, or by the device's vote with `masterWins`.

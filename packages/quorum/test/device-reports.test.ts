@@ -26,10 +26,11 @@ void t.test('a report is multicast if it is news, or if the members wait for it'
   const rows: [string, string, Report[], string[]][] = [
     ['a repeated vote', half('1'), ['yes', 'yes', 'no'], ['yes', 'no']],
     ['an undecided device', half('1'), ['waiting'], []],
-    ['a vote is withdrawn', half('1'), ['yes', 'waiting'], ['yes', 'none']],
+    ['a vote is withdrawn', half('1'), ['yes', 'waiting'], ['yes', 'no']],
     ['a node that had the device', majority('1'), ['none'], ['none']],
     ['a node that never had the device', majority('2'), ['none'], []],
-    ['the same node while the count is pending', half('2'), ['none'], ['none']],
+    ['the same node while the count is pending', half('2'), ['none'], ['no']],
+    ['a node that would rely on the vote of another', `${half('2')}; ack 2`, ['none'], ['no']],
   ];
   for (const [why, events, casts, sent] of rows) {
     const node = nodeAfter(FOUR, events);
@@ -39,6 +40,10 @@ void t.test('a report is multicast if it is news, or if the members wait for it'
       why,
     );
   }
+  const masterWins = nodeAfter({ ...FOUR, masterWins: true }, half('2'));
+  t.strictSame(step(masterWins, { kind: 'device', cast: 'none', ringSeq: 8 }), [
+    'send device none',
+  ]);
   const without = nodeAfter({ nodes: 2 }, 'up 1');
   t.strictSame(step(without, { kind: 'device', cast: 'yes', ringSeq: 4 }), []);
   t.end();
@@ -50,13 +55,17 @@ void t.test('a pending count ends with the first vote, or when every client has 
     ["the node's own vote", half('1,2'), 1, 'yes', ['Q t3/EV5', 'device-counted']],
     ['one of two clients has none', half('1,2'), 2, 'none', []],
     ['the only client has none', half('2'), 2, 'none', ['– t2/EV5']],
-    ['both clients have none', `${half('1,2')}; none 1`, 2, 'none', ['– t2/EV5']],
+    ['a member lacks the vote', half('1,2'), 2, 'no', ['– t2/EV5']],
     ['a second vote changes nothing', `${half('1,2')}; ack 1`, 2, 'yes', []],
   ];
   for (const [why, events, from, cast, expected] of rows) {
     const order = delivery({ kind: 'device', ringSeq: 8, cast }, from);
     t.strictSame(step(nodeAfter(FOUR, events), order), expected, why);
   }
+  const node = nodeAfter(FOUR, half('1,2'));
+  const none = { kind: 'device', ringSeq: 8, cast: 'none' } as const;
+  step(node, delivery(none, 1));
+  t.strictSame(step(node, delivery(none, 2)), ['– t2/EV5'], 'both clients have none');
   t.end();
 });
 
@@ -68,7 +77,7 @@ void t.test(
       [1, lateMs - 1, []],
       [1, lateMs, ['send device-late']],
       [2, lateMs, []],
-      [2, lateMs + DEVICE_MS, ['send device none']],
+      [2, lateMs + DEVICE_MS, ['send device no']],
     ];
     for (const [id, nowMs, expected] of rows)
       t.strictSame(

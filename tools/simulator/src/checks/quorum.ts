@@ -1,5 +1,5 @@
 /** Checks that two separate partitions are never quorate at the same time, if the quorum options promise that. */
-import { quorumView } from '@holdfast/quorum';
+import { hasGivenUpDeviceVote, quorumView } from '@holdfast/quorum';
 import type { Daemon, Host, World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
 import {
@@ -22,13 +22,10 @@ export function quorateMembers({ daemon }: Host): readonly number[] | undefined 
   return isQuorate && isActing(daemon) ? view.members : undefined;
 }
 
-/** A lone node that has announced the end of its vote is about to count that, and may only finish what it has begun. */
+/** A node that has announced the end of its vote is about to count that, and may only finish what it has begun. */
 function isActing(daemon: Daemon): boolean {
   const { quorum, fencer } = daemon.node;
-  const isGivingUp =
-    quorum.members.length === 1 &&
-    quorum.passedOn === 'none' &&
-    quorumView(quorum).device?.isCounted === true;
+  const isGivingUp = hasGivenUpDeviceVote(quorum) && quorumView(quorum).device?.isCounted === true;
   return daemon.isCurrent() && !(isGivingUp && fencer.jobs.size === 0);
 }
 

@@ -110,7 +110,7 @@ class LoanChecker {
       );
     if (names.length > 1) this.#sharedAt = world.now();
     this.#checkHeld(isHealed, names.length);
-    this.#checkUnmanagedLoans(borrowers);
+    this.#checkUnmanagedLoans(names.length);
     this.#lastBorrowers = borrowers;
     this.#checkBorrowers(borrowers);
     this.#checkFailingHolder(isHealed);
@@ -134,24 +134,14 @@ class LoanChecker {
     }
   }
 
-  /** A node that is alone in its view has no other node to give the address to. */
-  #checkUnmanagedLoans(borrowers: readonly Host[]): void {
-    const [world, address] = [this.#world, this.#address];
-    for (const host of world.hosts) {
-      const controller = host.daemon?.node.controller;
-      const mustKeep =
-        controller?.view.kind === 'agreed' &&
-        controller.view.members.length === 1 &&
-        controller.safeMode.own === undefined &&
-        isStaying(host) &&
-        !this.#awaitsRetry() &&
-        this.#obstacles(host).isUnmanaged &&
-        world.loans.holders(address).every((holder) => holder === host);
-      const wasBorrower = this.#lastBorrowers.includes(host);
-      const isDropped = wasBorrower && !borrowers.includes(host) && !host.services.get(address);
-      if (mustKeep && isDropped && world.now() > this.#sharedAt + HEALING_MS)
-        world.report('no-holder', `${host.name} gives up ${address} during maintenance`);
-    }
+  #checkUnmanagedLoans(holders: number): void {
+    const world = this.#world;
+    if (holders > 0 || this.#awaitsRetry() || world.now() <= this.#sharedAt + HEALING_MS) return;
+    const host = this.#lastBorrowers.find(
+      (each) => isStaying(each) && isAlone(each) && this.#obstacles(each).isUnmanaged,
+    );
+    if (host !== undefined)
+      world.report('no-holder', `${host.name} gives up ${this.#address} during maintenance`);
   }
 
   /** An idle cluster without recorded failures does not leave the address on a broken instance beside a working one. */
@@ -271,6 +261,13 @@ class LoanChecker {
 
 function isStaying({ daemon }: Host): boolean {
   return daemon?.isResponsive() === true && daemon.node.controller.leavingSince === undefined;
+}
+
+/** A node that is alone in its view has no other node to give the address to. */
+function isAlone({ daemon }: Host): boolean {
+  if (daemon === undefined) return false;
+  const { view, safeMode } = daemon.node.controller;
+  return view.kind === 'agreed' && view.members.length === 1 && safeMode.own === undefined;
 }
 
 function isCalm({ daemon }: Host): boolean {

@@ -8,12 +8,13 @@ import { PROGRAM_GROUPS } from './programs.mjs';
 const [group, name, ...args] = process.argv.slice(2);
 const { summary, programs } = PROGRAM_GROUPS[group];
 
+const width = Math.max(...Object.keys(programs).map(({ length }) => length)) + 2;
 const usage = `Usage: npm run ${group} -- NAME [OPTION …]
 
 ${summary}
 
 ${Object.entries(programs)
-  .map(([each, [, description]]) => `  ${each.padEnd(12)}${description}`)
+  .map(([each, [, description]]) => `  ${each.padEnd(width)}${description}`)
   .join('\n')}
 
 To list the options of one of them, run: npm run ${group} -- NAME --help

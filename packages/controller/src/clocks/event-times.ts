@@ -9,6 +9,7 @@
 import { instant, type Instant, type NodeId, type NodeName } from '@holdfast/base';
 import type { CibNodeState, HistoryEntry } from '@holdfast/cib';
 import type { ClusterCommand, ViewOffer } from '../commands.ts';
+import { failureStamp, isCountedFailure } from '../operations/operation-history.ts';
 import { type ControllerState, localNodeName, nodeNameOf, wallClockMs } from '../state.ts';
 import { unconfirmedUntilMs } from '../store/unconfirmed-commits.ts';
 
@@ -80,14 +81,15 @@ function dropUnusedEvents(state: ControllerState): void {
   state.eventTimes.added = 0;
 }
 
-/** Notes an operation that has just ended. Its timestamp is that of its start. */
+/** Notes an operation that has just ended. Its timestamp is that of its start, and a failure also has one for its end. */
 export function noteOperationTime(
   state: ControllerState,
   node: NodeName,
-  { lastRcChange, execMs }: Pick<HistoryEntry, 'lastRcChange' | 'execMs'>,
+  entry: HistoryEntry,
   now: Instant,
 ): void {
-  noteEvent(state, [node, lastRcChange * 1000], now - execMs);
+  noteEvent(state, [node, entry.lastRcChange * 1000], now - entry.execMs);
+  if (isCountedFailure(entry)) noteEvent(state, [node, failureStamp(entry) * 1000], now);
 }
 
 /** Notes the event that a command reports, if any. Call this before the command is applied. */

@@ -238,3 +238,11 @@ export function isCountedFailure(entry: HistoryEntry): boolean {
     entry.intervalMs > 0 || ['start', 'stop', 'promote', 'demote', 'asyncmon'].includes(entry.task);
   return isCounted && isFailedOperation(entry);
 }
+
+/**
+ * Returns the value of `last-failure`, which is the end of the operation. If `failure-timeout` counted from its start,
+ * an operation that timed out could have expired before it was recovered.
+ */
+export function failureStamp({ lastRcChange, execMs }: HistoryEntry): number {
+  return lastRcChange + Math.floor(execMs / 1000);
+}

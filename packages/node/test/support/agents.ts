@@ -2,7 +2,7 @@
  * Simulates the resource agents and fence devices of a test cluster, and builds the inputs that report their results.
  */
 import { raceDelaysAgainst } from '@holdfast/controller';
-import { type CallId, epochMs, milliseconds } from '@holdfast/base';
+import { epochMs, milliseconds } from '@holdfast/base';
 import type { NodeEffect, NodeInput } from '@holdfast/node';
 import type { Cluster, Host } from './hosts.ts';
 
@@ -51,8 +51,8 @@ export function runDevice(
 export function endRun(
   c: Cluster,
   host: Host,
-  call: CallId,
-  op: (NodeEffect & { readonly kind: 'run' })['op'],
+  { call, op }: Pick<NodeEffect & { readonly kind: 'run' }, 'call' | 'op'>,
+  since: number,
 ): NodeInput {
   const { resource, task } = op;
   host.told.set(`${resource} ${task}`, op.parameters);
@@ -76,8 +76,8 @@ export function endRun(
       status: 'done',
       reason: '',
       output: '',
-      startedAt: epochMs(1_700_000_000_000 + c.time),
-      execMs: milliseconds(1),
+      startedAt: epochMs(1_700_000_000_000 + since),
+      execMs: milliseconds(Math.max(1, c.time - since)),
     },
   };
 }

@@ -27,12 +27,12 @@ export function onRun(
   const what = `${resource} ${task}`;
   if (c.slow.has(what)) {
     c.log.push(`${what} begins on ${host.name}`);
-    const { life } = host;
+    const [{ life }, since] = [host, c.time];
     const end = (): void => {
-      if (host.isUp && host.life === life) feed(c, host, endRun(c, host, call, op));
+      if (host.isUp && host.life === life) feed(c, host, endRun(c, host, { call, op }, since));
     };
     c.running.push({ host, what, end });
     return;
   }
-  feed(c, host, endRun(c, host, call, op));
+  feed(c, host, endRun(c, host, { call, op }, c.time));
 }

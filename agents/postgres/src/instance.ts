@@ -18,12 +18,7 @@ import { publishStoppedPostgres, readPostgresDataVersion } from './data/inventor
 import { endPostgresJob, postponePostgresJob, readPostgresJob } from './data/job.ts';
 import { forgetLeavingPostgresNodes, markLeavingPostgresNodes } from './replication/leaving.ts';
 import { havePostgresCommitsWaited } from './replication/mode.ts';
-import {
-  hasPostgresFile,
-  postgresMarks,
-  notePostgresMark,
-  readPostgresAlone,
-} from './data/marks.ts';
+import { hasPostgresFile, postgresMarks, readPostgresAlone } from './data/marks.ts';
 import { readPostgresMemory, rememberPostgres } from './memory.ts';
 import { describeFailedPostgresJob, tendPostgres } from './monitor.ts';
 import type { PostgresProcess } from './server/query.ts';
@@ -225,10 +220,7 @@ async function afterPromotion(world: PostgresWorld): Promise<void> {
   const following = { ...running, view, primary };
   // Clients wait for this notification, so the WAL is compared only if this instance has been away.
   if (hasRestarted === true && !(await canFollowPostgresPrimary(world, following))) return;
-  await Promise.all([
-    notePostgresMark(world, 'followed', primary),
-    connectPostgresStandby(world, following),
-  ]);
+  await connectPostgresStandby(world, following);
 }
 
 /** Commits stop waiting for a standby before it is stopped, or as soon as its node has been fenced. */

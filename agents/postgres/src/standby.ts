@@ -25,12 +25,7 @@ import {
   readStoppedPostgresView,
 } from './data/inventory.ts';
 import { endPostgresJob, postponePostgresJob, startPostgresJob } from './data/job.ts';
-import {
-  hasPostgresFile,
-  markPostgresAlone,
-  notePostgresMark,
-  readPostgresAlone,
-} from './data/marks.ts';
+import { hasPostgresFile, markPostgresAlone, readPostgresAlone } from './data/marks.ts';
 import { rememberPostgres } from './memory.ts';
 import { postgresConnection } from './server/query.ts';
 import { recordSolePostgresNode } from './replication/replication.ts';
@@ -149,11 +144,10 @@ async function startStandby(
     if (await isColdPostgresCopy(world, view, source)) await markPostgresAlone(world, undefined);
     const needed = plan ?? (await planPostgresReturn(world, source, view.states.has(view.self)));
     if (needed !== undefined) return rejoin(world, view, source, needed);
-    await notePostgresMark(world, 'followed', source.node);
   }
   // A former primary may have diverged from the current one, and must not follow it until that has been checked.
   const mayFollow = source !== undefined || (await readPostgresAlone(world)) === undefined;
-  const following = followingOf(world, view, mayFollow ? primary : undefined);
+  const following = followingOf(world, view, mayFollow ? primary : undefined, source);
   const usesArchive = needsArchive === true || (await isBaseBackup(world));
   await publishPostgresRole(world, { kind: 'standby', position: undefined }, view);
   const archiveLines = usesArchive ? withArchiveLines(source) : undefined;
@@ -215,14 +209,16 @@ async function startWithoutData(
   return startWithData(world, false, {});
 }
 
+/** `checked` is the primary if the data has been compared with its own, or is about to be replaced by it. */
 function followingOf(
   world: PostgresWorld,
   view: PostgresView,
   primary: string | undefined,
+  checked: PostgresUpstream | undefined,
 ): PostgresFollowing {
   const connection = primary === undefined ? '' : postgresUpstreamConnection(world, primary);
   const slot = primary === undefined ? '' : ownPostgresSlot(view, primary);
-  return { connection, slot };
+  return { connection, slot, checked: checked?.node };
 }
 
 async function startJob(world: PostgresWorld, lines: readonly string[]): Promise<Outcome> {
@@ -254,7 +250,7 @@ async function rejoin(
   await publishPostgresRole(world, { kind: 'empty' }, view);
   const error = await startPostgresJob(world, [
     ...rejoinPostgresLines(world, { ...plan, source, replacement: view.replacement }),
-    ...standbyPostgresLines(world, followingOf(world, view, node)),
+    ...standbyPostgresLines(world, followingOf(world, view, node, upstream)),
   ]);
   if (error !== undefined) return failed(`cannot copy the database from ${node}: ${error}`);
   const how = plan.method === 'copy' ? 'copying the database from' : 'rewinding the data to follow';

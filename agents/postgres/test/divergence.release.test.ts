@@ -29,6 +29,15 @@ async function crash(pair: ArchivingPair, node: NodeName): Promise<void> {
   await pair.must(pair.cluster, node, 'stop');
 }
 
+async function untilOpen(pair: ArchivingPair, node: NodeName): Promise<void> {
+  await eventually(`${node} accepts connections`, () =>
+    pair.sql(node, 'select 1').then(
+      () => true,
+      () => false,
+    ),
+  );
+}
+
 async function promoteHaoneAlone(pair: ArchivingPair): Promise<void> {
   removeMember(pair.cluster, 'hatwo');
   await pair.must(pair.cluster, 'haone', 'start');
@@ -86,19 +95,24 @@ void t.test(
   },
 );
 
-void t.test('an absent standby keeps what a recovered snapshot lacks', { skip }, async (t) => {
-  const pair = await pairFor(t);
-  // No monitor of this standby sees it streaming.
-  await pair.must(pair.cluster, 'hatwo', 'stop');
-  await pair.shell('rm -f hatwo/main.holdfast-followed');
-  await pair.must(pair.cluster, 'hatwo', 'start');
-  await pair.shell(SNAPSHOT);
-  await pair.sql('haone', 'insert into n values (2)');
-  for (const node of ['haone', 'hatwo'] as const) await crash(pair, node);
-  await pair.shell(ROLL_BACK);
-  await promoteHaoneAlone(pair);
-  await checkReturn(t, pair);
-});
+for (const [standby, removed] of [
+  ['an absent standby', 'main.holdfast-followed'],
+  ['a new copy', 'main*'],
+] as const)
+  void t.test(`${standby} keeps what a recovered snapshot lacks`, { skip }, async (t) => {
+    const pair = await pairFor(t);
+    // No monitor of this standby sees it streaming.
+    await pair.must(pair.cluster, 'hatwo', 'stop');
+    await pair.shell(`rm -r hatwo/${removed}`);
+    await pair.must(pair.cluster, 'hatwo', 'start');
+    await untilOpen(pair, 'hatwo');
+    await pair.shell(SNAPSHOT);
+    await pair.sql('haone', 'insert into n values (2)');
+    for (const node of ['haone', 'hatwo'] as const) await crash(pair, node);
+    await pair.shell(ROLL_BACK);
+    await promoteHaoneAlone(pair);
+    await checkReturn(t, pair);
+  });
 
 void t.test('an absent standby notices a rollback on its own timeline', { skip }, async (t) => {
   const pair = await pairFor(t);
@@ -137,13 +151,10 @@ void t.test('a standby that has waited for a primary compares its WAL too', { sk
   await pair.must(cluster, 'hatwo', 'start');
   await pair.untilScored('haone');
   await pair.must(cluster, 'haone', 'promote');
-  await eventually('the standby', () =>
-    pair.sql('hatwo', 'select 1').then(
-      () => true,
-      () => false,
-    ),
-  );
+  await untilOpen(pair, 'hatwo');
   await pair.ask(cluster, 'hatwo', 'notify', {
+    // Only in this mode does the notification connect a standby that has been away.
+    synchronous_strict: 'true',
     ...{ CRM_meta_notify_type: 'post', CRM_meta_notify_operation: 'promote' },
     ...{ CRM_meta_notify_promote_resource: 'db:0', CRM_meta_notify_promote_uname: 'haone' },
   });

@@ -30,7 +30,10 @@ export type PostgresMarks = {
   readonly past: string;
   /** The primary that this standby last followed was asynchronous, contrary to this node's settings. */
   readonly unawaited: string;
-  /** The node that this server last began to follow without a divergence, unless it has been the primary since. */
+  /**
+   * The node that this server last began to follow without a divergence, unless it has been the primary since. It is
+   * written just before such a connection is configured, whether for a running server or by the start script.
+   */
   readonly followed: string;
 };
 

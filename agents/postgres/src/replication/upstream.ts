@@ -56,13 +56,11 @@ async function keepFollowing(
   const alone = await readPostgresAlone(world);
   const isConnected = facts.upstream === postgresUpstreamConnection(world, primary);
   if (facts.isStreaming && (isConnected || alone === undefined)) {
-    await connectPostgresStandby(world, following);
+    await (isConnected ? connectPostgresStandby : configureUpstream)(world, following);
     // This standby is now following a later timeline, so the primary has every commit that this server acknowledged.
     if (alone !== undefined && alone.timeline < facts.position.timeline)
       await markPostgresAlone(world, undefined);
-    if (!isConnected) return undefined;
-    await notePostgresMark(world, 'followed', primary);
-    await checkLogin(world, primary);
+    if (isConnected) await checkLogin(world, primary);
     return undefined;
   }
   const notReplicating = (reason: string): void => {
@@ -71,12 +69,11 @@ async function keepFollowing(
   const upstream = await readPostgresUpstream(world, primary);
   if (!upstream.ok) {
     notReplicating(upstream.fault);
-    if (alone === undefined) await connectPostgresStandby(world, following);
+    if (alone === undefined) await configureUpstream(world, following);
     return undefined;
   }
   const restart = await restartIfUnableToFollow(world, following, upstream.value);
   if (restart !== undefined) return restart;
-  await notePostgresMark(world, 'followed', primary);
   if (await connectPostgresStandby(world, following, upstream.value)) {
     notReplicating('connecting');
     return undefined;
@@ -118,8 +115,18 @@ async function restartIfStalled(
   return launchPostgresStandby(world);
 }
 
-/** Returns true if a setting was changed. The operator's own slot is kept unless the primary is known to lack it. */
+/** Connects a standby that is known not to have diverged from the primary. Returns true if a setting was changed. */
 export async function connectPostgresStandby(
+  world: PostgresWorld,
+  following: Following,
+  upstream?: PostgresUpstream,
+): Promise<boolean> {
+  await notePostgresMark(world, 'followed', following.primary);
+  return configureUpstream(world, following, upstream);
+}
+
+/** Returns true if a setting was changed. The operator's own slot is kept unless the primary is known to lack it. */
+async function configureUpstream(
   world: PostgresWorld,
   { server, view, facts, primary }: Following,
   upstream?: PostgresUpstream,

@@ -11,6 +11,8 @@ export type PostgresFollowing = {
   /** The values of primary_conninfo and primary_slot_name; a slot that the operator has configured is kept. */
   readonly connection: string;
   readonly slot: string;
+  /** The primary, if the data is known to follow it without a divergence. See the mark `followed`. */
+  readonly checked?: string | undefined;
   /** The value of synchronous_standby_names. */
   readonly standbyNames?: string;
 };
@@ -59,7 +61,7 @@ export function signalFileLine(kind: 'standby' | 'recovery'): string {
 /** Writes the agent's settings, and removes them from postgresql.auto.conf, which would override them. */
 function preparePostgresLines(
   world: PostgresWorld,
-  { connection, slot, standbyNames = initialStandbyNames(world) }: PostgresFollowing,
+  { connection, slot, checked, standbyNames = initialStandbyNames(world) }: PostgresFollowing,
 ): readonly string[] {
   const { data, password } = world.settings;
   const { passwords, walDirectory, settings, shutdown } = postgresMarks(world);
@@ -86,12 +88,23 @@ function preparePostgresLines(
     'case $(setting primary_slot_name) in ""|holdfast_*)',
     `echo "primary_slot_name = '${slot}'" >>"$own.new"`,
     'esac',
+    ...(checked === undefined ? [] : followedLines(world, checked)),
     'sync "$own.new" postgresql.auto.conf.new',
     'mv "$own.new" "$own"',
     'mv postgresql.auto.conf.new postgresql.auto.conf',
     shellLine('rm', '-f', shutdown),
     'sync . "${own%/*}/"',
     'cd /',
+  ];
+}
+
+function followedLines(world: PostgresWorld, node: string): readonly string[] {
+  return [
+    `followed=${quoteShellWord(postgresMarks(world).followed)}`,
+    'rm -f "$followed.new"',
+    `printf %s ${quoteShellWord(node)} >"$followed.new"`,
+    'sync "$followed.new"',
+    'mv -f "$followed.new" "$followed"',
   ];
 }
 

@@ -118,6 +118,8 @@ function prepare(job: Job): undefined {
     .filter((line) => ![...REPLACED_SETTINGS, 'include'].some((name) => line.startsWith(name)));
   const slot = find(job, /^echo "(primary_slot_name = '\w*')"/m);
   files.set(AGENT_FILE, [own, ...kept, slot].join('\n'));
+  const followed = find(job, /^printf %s (\S+) >"\$followed\.new"$/m);
+  if (followed !== undefined) files.set(`${DATA}.holdfast-followed`, followed);
   resetAlteredSettings(node);
   for (const [, paths = ''] of script.matchAll(/^rm -f (\/srv\/.*)$/gm))
     for (const path of paths.split(' ')) files.delete(path);

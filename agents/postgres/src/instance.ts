@@ -218,9 +218,12 @@ async function afterPromotion(world: PostgresWorld): Promise<void> {
   if (await isPostgresSuperseded(world, view)) return;
   if (running?.facts.isStandby !== true || (await readPostgresAlone(world)) !== undefined) return;
   const following = { ...running, view, primary };
-  // Clients wait for this notification, so the WAL is compared only if this instance has been away.
-  if (hasRestarted === true && !(await canFollowPostgresPrimary(world, following))) return;
-  await connectPostgresStandby(world, following);
+  // The WAL of an instance that has been away must be compared first. Clients wait for this notification, so that is
+  // left to the next monitor, unless their commits need this standby.
+  const mayConnect =
+    hasRestarted !== true ||
+    (world.settings.isStrict && (await canFollowPostgresPrimary(world, following)));
+  if (mayConnect) await connectPostgresStandby(world, following);
 }
 
 /** Commits stop waiting for a standby before it is stopped, or as soon as its node has been fenced. */

@@ -1,6 +1,7 @@
 /** State that one operation leaves for the next. It survives a restart of the daemon, but not a reboot. */
 import { resourceFileName } from '@holdfast/agent';
 import { parseJson, type SpaceTrend } from '@holdfast/base';
+import type { WalSample } from './replication/asynchronous.ts';
 import type { PostgresWorld } from './world.ts';
 
 export type PostmasterIdentity = {
@@ -35,7 +36,7 @@ export type PostgresMemory = {
   /** The last monitor got no response, so a stop does not wait for a clean shutdown. */
   readonly isHung?: boolean | undefined;
   /** On an asynchronous primary, the recent WAL locations, each with the time by which it had been reached. */
-  readonly walSamples?: readonly (readonly [string, number])[] | undefined;
+  readonly walSamples?: readonly WalSample[] | undefined;
   /** Commits are known to wait for the standbys once a checkpoint has started at or after this location. */
   readonly barrier?: string | undefined;
   /** The instance has been started since this node last saw a primary or was one. */

@@ -6,7 +6,6 @@ import {
   parsePostgresReport,
   type PostgresReport,
 } from '#src/election/report.js';
-import { isStillDetached } from '#src/election/standing.js';
 
 /** The standby hatwo is at location 100 on timeline 1; the other fields describe haone. */
 type Given = Partial<Omit<PostgresStanding, 'view'>> & {
@@ -180,10 +179,3 @@ check('a node that has resumed does not wait for its peer', { nodes: { haone: 'd
     undefined,
   ],
 ]);
-
-void t.test('a standby is detached until it streams again', (t) => {
-  const facts = { system: '77', position: { timeline: 1, location: 1n } };
-  t.ok(isStillDetached(facts, { isDetached: true }));
-  t.notOk(isStillDetached({ ...facts, isStreaming: true }, { isDetached: true }));
-  t.end();
-});

@@ -23,9 +23,13 @@ import { type PostgresWorld, runAsPostgres } from '../world.ts';
 export type PostgresRemains = PostgresControl & {
   readonly segments: readonly string[];
   readonly history: WalHistory;
+  /** Set for a running standby, whose WAL stays the same for as long as these values do. */
+  readonly running?: { readonly pid: number; readonly position: WalPosition };
 };
 
 type WalBytes = WalPosition & { readonly length: number; readonly segmentBytes: number };
+type OwnWal = WalBytes & { readonly hex: string };
+type Comparison = 'equal' | 'different' | undefined;
 
 /** The header includes the checksum of the whole record. */
 export const RECORD_HEADER_BYTES = 24;
@@ -35,18 +39,35 @@ const COMPARED_BYTES = 8192;
 /** pg_waldump prints this many records well within its timeout. */
 const RECORDS_MAX = 500_000;
 
+/** The end of each running standby's WAL as it was last read, keyed by data directory. */
+const knownEnds = new Map<string, { readonly inputs: string; readonly end: OwnWal }>();
+
 /** Returns undefined if either copy cannot be read, or if the primary has already removed the segment. */
 export async function comparePostgresWal(
   world: PostgresWorld,
   upstream: PostgresUpstream,
-  { timeline, location, length, segmentBytes }: WalBytes,
-): Promise<'equal' | 'different' | undefined> {
+  bytes: WalBytes,
+): Promise<Comparison> {
+  const own = await readOwnWal(world, bytes);
+  return own && compareWithPrimary(world, upstream, own);
+}
+
+async function readOwnWal(world: PostgresWorld, bytes: WalBytes): Promise<OwnWal | undefined> {
+  const { location, length, segmentBytes } = bytes;
+  const dump = ['od', '-An', '-v', '-tx1', `-j${location % BigInt(segmentBytes)}`, `-N${length}`];
+  const path = `${world.settings.data}/pg_wal/${walSegmentName(bytes, segmentBytes)}`;
+  const dumped = await runAsPostgres(world, [...dump, path]);
+  const hex = dumped.stdout.replaceAll(/\s/g, '');
+  return dumped.code !== 0 || hex === '' ? undefined : { ...bytes, hex };
+}
+
+async function compareWithPrimary(
+  world: PostgresWorld,
+  upstream: PostgresUpstream,
+  { timeline, location, length, segmentBytes, hex }: OwnWal,
+): Promise<Comparison> {
   const offset = Number(location % BigInt(segmentBytes));
   const name = walSegmentName({ timeline, location }, segmentBytes);
-  const dump = ['od', '-An', '-v', '-tx1', `-j${offset}`, `-N${length}`];
-  const dumped = await runAsPostgres(world, [...dump, `${world.settings.data}/pg_wal/${name}`]);
-  const own = dumped.stdout.replaceAll(/\s/g, '');
-  if (dumped.code !== 0 || own === '') return undefined;
   // The first segment of a timeline begins with a copy of the previous timeline's last one, which may be renamed.
   const segmentEnd = location - BigInt(offset) + BigInt(segmentBytes);
   const last = upstream.history.find(({ end }) => end === undefined || end >= segmentEnd);
@@ -55,7 +76,7 @@ export async function comparePostgresWal(
   const theirs = await queryPostgres(world, postgresServerAt(world, upstream.node), sql);
   if (!theirs.ok) return undefined;
   if (theirs.value === '') return name.slice(8) > upstream.newestPart ? 'different' : undefined;
-  return theirs.value === own ? 'equal' : 'different';
+  return theirs.value === hex ? 'equal' : 'different';
 }
 
 /** Returns true if the WAL differs although the histories agree. `fork` is the point at which they stop agreeing. */
@@ -66,16 +87,44 @@ export async function hasHiddenPostgresFork(
   fork: WalPosition | undefined,
 ): Promise<boolean> {
   const range = lastSharedRange(remains, fork);
-  const record = range && (await findLastRecord(world, range));
-  if (record === undefined) return false;
-  const { segmentBytes } = remains;
+  const end = range && (await recallOwnEnd(world, remains, range));
+  return end !== undefined && (await compareWithPrimary(world, upstream, end)) === 'different';
+}
+
+/** The primary's side is not remembered, because a rollback to a snapshot changes it without any other sign. */
+async function recallOwnEnd(
+  world: PostgresWorld,
+  { running, segmentBytes }: PostgresRemains,
+  range: WalRange,
+): Promise<OwnWal | undefined> {
+  const { data } = world.settings;
+  const inputs =
+    running &&
+    JSON.stringify([running, range], (_, value: unknown) =>
+      typeof value === 'bigint' ? String(value) : value,
+    );
+  const known = knownEnds.get(data);
+  if (known !== undefined && known.inputs === inputs) return known.end;
+  knownEnds.delete(data);
+  const end = await readOwnEnd(world, range, segmentBytes);
+  if (inputs !== undefined && end !== undefined) knownEnds.set(data, { inputs, end });
+  return end;
+}
+
+/** Returns the header of the last record in the range, with the WAL that precedes it. */
+async function readOwnEnd(
+  world: PostgresWorld,
+  range: WalRange,
+  segmentBytes: number,
+): Promise<OwnWal | undefined> {
+  const record = await findLastRecord(world, range);
+  if (record === undefined) return undefined;
   const offset = Number(record.location % BigInt(segmentBytes));
   const before = Math.min(offset, COMPARED_BYTES);
-  const bytes = {
+  return readOwnWal(world, {
     ...{ timeline: record.timeline, location: record.location - BigInt(before), segmentBytes },
     length: before + Math.min(RECORD_HEADER_BYTES, segmentBytes - offset),
-  };
-  return (await comparePostgresWal(world, upstream, bytes)) === 'different';
+  });
 }
 
 /** Only pg_waldump can tell valid WAL from the old content of a recycled segment. */

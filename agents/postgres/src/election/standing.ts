@@ -73,7 +73,7 @@ function isElectionOpen({ roles, self, adopted }: PostgresView): boolean {
 type StandingFacts = Pick<PostgresFacts, 'system' | 'position'> &
   Partial<Pick<PostgresFacts, 'isStreaming' | 'isDetached'>>;
 
-export function isStillDetached(facts: StandingFacts, before: PostgresMemory): boolean {
+function isStillDetached(facts: StandingFacts, before: PostgresMemory): boolean {
   return facts.isStreaming !== true && (facts.isDetached === true || before.isDetached === true);
 }
 

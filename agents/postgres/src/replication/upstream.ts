@@ -160,13 +160,14 @@ async function restartIfUnableToFollow(
 
 async function hasDiverged(
   world: PostgresWorld,
-  { view, facts }: Following,
+  { server, view, facts }: Following,
   upstream: PostgresUpstream,
   remains: PostgresRemains,
 ): Promise<boolean> {
   const isRecorded = view.states.has(view.self);
   if (await isUnrelatedPostgresData(world, { remains, upstream, isRecorded })) return true;
-  const found = await findPostgresFork(world, remains, upstream);
+  const running = { pid: server.pid, position: facts.position };
+  const found = await findPostgresFork(world, { ...remains, running }, upstream);
   return found !== undefined && isNewerWalPosition(facts.position, found.fork);
 }
 

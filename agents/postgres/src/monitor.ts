@@ -2,7 +2,7 @@
 import { realpath } from 'node:fs/promises';
 import { failed, notRunning, OCF, type Outcome, promoted, success } from '@holdfast/agent';
 import { checkPostgresCreateOn } from './server/checks.ts';
-import { publishPostgresRole, readPostgresView } from './election/cluster.ts';
+import { publishPostgresRole, readPostgresRoles, readPostgresView } from './election/cluster.ts';
 import { readPostgresControl } from './server/control.ts';
 import { MOVED_SUFFIX } from './data/copy-script.ts';
 import { mayCreatePostgres } from './data/create.ts';
@@ -44,7 +44,7 @@ export async function monitorPostgres(world: PostgresWorld, isProbe: boolean): P
       : await monitorServer(world, server, isProbe);
   if (isProbe) return outcome;
   if (outcome.code !== OCF.promoted)
-    await warnOnError(world, UNREPORTED, () => yieldToStandby(world));
+    await warnOnError(world, UNREPORTED, () => yieldToStandby(world, outcome));
   return outcome.reason === '' ? withSavedData(world, outcome) : outcome;
 }
 
@@ -270,7 +270,10 @@ async function waitForDatabase(world: PostgresWorld): Promise<Outcome> {
 }
 
 /** Removes a failed primary's score if a standby can take over, because a failover is faster than crash recovery. */
-async function yieldToStandby(world: PostgresWorld): Promise<void> {
+async function yieldToStandby(world: PostgresWorld, { code }: Outcome): Promise<void> {
+  // A healthy standby needs only this call. A failover does not wait for it.
+  if (code === OCF.ok && (await readPostgresRoles(world)).get(world.node)?.kind !== 'primary')
+    return;
   const view = await readPostgresView(world);
   const { self, roles } = view;
   if (roles.get(self)?.kind !== 'primary') return;

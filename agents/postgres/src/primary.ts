@@ -51,7 +51,7 @@ export async function tendPostgresPrimary(
     const alone = await readPostgresAlone(world);
     if (alone !== undefined) await markPostgresAlone(world, { ...alone, timeline });
   });
-  await publishRunningPostgres(world, before, facts);
+  const published = await publishRunningPostgres(world, before, facts);
   await notePostgresPrimary(world, true);
   await checkPostgresDisks(world);
   const configuration = await readPostgresConfiguration(world, server);
@@ -61,12 +61,12 @@ export async function tendPostgresPrimary(
         'cannot update the list of synchronous standbys, so commits may be blocked',
       ] as const)
     : (['record-failed', 'cannot record which standbys may take over'] as const);
+  let tended: PostgresView | undefined;
   await warnOnError(world, problem, async () => {
-    if (needsRecording(before))
-      await changePostgresRecord(world, facts.system, () => new Map([[world.node, 'complete']]));
-    await tendPostgresReplication(world, server, configuration);
+    const view = needsRecording(before) ? await recordSelf(world, facts) : published;
+    tended = await tendPostgresReplication(world, { server, configuration, view });
   });
-  const view = await readPostgresView(world);
+  const view = tended ?? (await readPostgresView(world));
   await setPromotionScore(world, postgresPromotionScore({ ...view, role, others: view.roles }));
   await warnOnError(world, ['slots', 'cannot maintain the replication slots'], async () => {
     await guardPostgresAgainstUnit(world);
@@ -86,6 +86,12 @@ export async function tendPostgresPrimary(
   warnOfReadOnlyPostgres(world, configuration);
   await checkPostgresSetup(world, view, configuration.settings);
   return promoted;
+}
+
+/** Returns the view with the new record. */
+async function recordSelf(world: PostgresWorld, { system }: PostgresFacts): Promise<PostgresView> {
+  await changePostgresRecord(world, system, () => new Map([[world.node, 'complete']]));
+  return readPostgresView(world);
 }
 
 /** The record was removed, is overridden by an adoption or by `resume-policy`, or comes from an older agent. */

@@ -41,6 +41,8 @@ export type FakeCluster = {
 export class RealPair {
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-postgres-'));
   readonly logged: string[] = [];
+  /** The commands that the agents have run. */
+  readonly commands: (readonly string[])[] = [];
   /** Added to the clock of the agents. */
   skippedMs = 0;
   readonly parameters: Readonly<Record<string, string>>;
@@ -177,6 +179,7 @@ export class RealPair {
       ...real,
       monotonicNow: () => performance.now() + this.skippedMs,
       run: (command, options) => {
+        this.commands.push(command);
         if (cluster.isSlow && command[0] === 'cibadmin' && options?.timeoutMs !== undefined)
           return real.run(['sleep', '60'], { timeoutMs: 1 });
         return answerAsCluster(cluster, node, command) ?? real.run(placed(command), options);

@@ -89,9 +89,20 @@ export async function markPostgresAlone(
   world: PostgresWorld,
   alone: PostgresAlone | undefined,
 ): Promise<void> {
+  await keepPostgresMark(world, postgresMarks(world).alone, formatAlone(alone));
+}
+
+/** Returns true if `markPostgresAlone` would change nothing. */
+export async function isPostgresMarkedAs(
+  world: PostgresWorld,
+  alone: PostgresAlone | undefined,
+): Promise<boolean> {
+  return (await world.files.read(postgresMarks(world).alone)) === formatAlone(alone);
+}
+
+function formatAlone(alone: PostgresAlone | undefined): string | undefined {
   const mode = alone?.isSynchronous === true ? [SYNCHRONOUS_LINE] : [];
-  const text = alone && `${[alone.timeline, ...[...alone.covered].sort(), ...mode].join('\n')}\n`;
-  await keepPostgresMark(world, postgresMarks(world).alone, text);
+  return alone && `${[alone.timeline, ...[...alone.covered].sort(), ...mode].join('\n')}\n`;
 }
 
 /** Durably writes the file, or removes it if `text` is undefined. */

@@ -33,7 +33,11 @@ import {
 } from '../election/standing.ts';
 import { postgresUpstreamConnection } from '../server/start-script.ts';
 import { applyInitialStandbyNames } from './strict.ts';
-import { followPostgresPrimary } from './upstream.ts';
+import {
+  checkPostgresLogin,
+  followPostgresPrimary,
+  isStreamingFromPostgresPrimary,
+} from './upstream.ts';
 import { type PostgresWorld, warnOnError } from '../world.ts';
 import { surveyPostgresArchive } from './archive.ts';
 
@@ -45,6 +49,7 @@ type Standby = {
 
 /** The startup process wakes up periodically, so a single sample may not show that it is at the end of the WAL. */
 const END_SAMPLES_MS = 100;
+const UNFOLLOWED = ['not-replicating', 'cannot follow the primary'] as const;
 
 export async function tendPostgresStandby(
   world: PostgresWorld,
@@ -97,28 +102,32 @@ async function standBy(
   const role = { kind: 'standby', position: undefined } as const;
   await notePostgresPrimary(world, false);
   await publishPostgresRole(world, role, view);
+  // A promotion must not wait for an attempt to connect to a lost node.
+  const isReachable = view.nodes.get(standby.primary) === 'member';
   let restart: Outcome | undefined;
-  await warnOnError(world, ['not-replicating', 'cannot follow the primary'], async () => {
+  await warnOnError(world, UNFOLLOWED, async () => {
     await keepPostgresPasswordFile(world);
     if (configuration.settings['wal_receiver_status_interval'] !== '1')
       await changePostgresSettings(world, server, { wal_receiver_status_interval: '1s' });
     await applyInitialStandbyNames(world, server, facts);
-    // A promotion must not wait for an attempt to connect to a lost node.
-    if (view.nodes.get(standby.primary) === 'member')
-      restart = await followPostgresPrimary(world, standby);
+    if (isReachable) restart = await followPostgresPrimary(world, standby);
   });
   if (restart !== undefined) return restart;
   await warnOnError(world, ['slots', 'cannot maintain the replication slots'], () =>
     tendStandbySlots(world, standby),
   );
-  await publishRunningPostgres(world, view, facts);
+  const published = await publishRunningPostgres(world, view, facts);
+  const isConnected = isStreamingFromPostgresPrimary(world, standby);
   // Connecting may have taken several seconds, during which the record may have changed.
-  const now = await readPostgresView(world);
+  const now = isConnected ? published : await readPostgresView(world);
   const obstacle = findOwnPostgresObstacle(await readPostgresStanding(world, now, facts));
   if (obstacle !== undefined && obstacle.kind !== 'outdated')
     world.warn('not-promotable', describePostgresObstacle(world, now, obstacle));
   const score = postgresPromotionScore({ ...now, role, others: now.roles });
   await setPromotionScore(world, obstacle === undefined && !hasBadDisk ? score : undefined);
+  // This can be slow, so it follows the decisions that depend on the view.
+  if (isReachable && isConnected)
+    await warnOnError(world, UNFOLLOWED, () => checkPostgresLogin(world, standby.primary));
   return success;
 }
 

@@ -5,21 +5,21 @@
  * check that no dropped node is unclean, and only then change the setting. To add a standby, change the setting, wait
  * for a checkpoint and for the standby to flush its WAL, update the record, and then update the mark.
  */
-import { changedPostgresLagStates, recentWalSamples } from './asynchronous.ts';
+import { changedPostgresLagStates } from './asynchronous.ts';
+import { passPostgresBarrier } from './barrier.ts';
 import { publishPostgresReport, readPostgresNodes, readPostgresView } from '../election/cluster.ts';
 import { isDurableCommitSetting, type PostgresConfiguration } from '../server/configuration.ts';
 import type { PostgresDataStates, PostgresView } from '../election/election.ts';
 import { type PostgresFacts, requirePostgresFacts } from '../server/facts.ts';
-import { markPostgresAlone, type PostgresAlone } from '../data/marks.ts';
-import { readPostgresMemory, rememberPostgres } from '../memory.ts';
-import {
-  changePostgresSettings,
-  executePostgres,
-  type PostgresProcess,
-  psqlCommand,
-} from '../server/query.ts';
+import { isPostgresMarkedAs, markPostgresAlone, type PostgresAlone } from '../data/marks.ts';
+import { rememberPostgres } from '../memory.ts';
+import { changePostgresSettings, type PostgresProcess } from '../server/query.ts';
 import { changePostgresRecord } from '../election/record.ts';
-import { type PresentStandbys, readPresentPostgresStandbys } from './senders.ts';
+import {
+  findOverduePostgresStandbys,
+  type PresentStandbys,
+  readPresentPostgresStandbys,
+} from './senders.ts';
 import { pollPostgres } from '../server/server.ts';
 import { warnOfStrictMode } from './strict.ts';
 import { findStandbysBehindSubscribers, holdSubscribersBehind } from '../slots/subscribers.ts';
@@ -27,13 +27,15 @@ import {
   nextSynchronousStep,
   readSynchronousStandbyNames,
   synchronousStandbyNames,
+  type SynchronousStep,
 } from './synchronous.ts';
-import { postgresEnvironment, type PostgresWorld } from '../world.ts';
+import type { PostgresWorld } from '../world.ts';
 
 type Primary = {
   readonly server: PostgresProcess;
   readonly view: PostgresView;
   readonly facts: PresentStandbys;
+  readonly overdue: readonly string[];
   readonly configuration: PostgresConfiguration;
 };
 
@@ -42,37 +44,68 @@ const WAIT_MS = 2000;
 const STEPS_MAX = 4;
 const TENDING_MS = 4000;
 
+/** Returns the view as it is afterward. The cluster is asked again only before and after a change. */
 export async function tendPostgresReplication(
   world: PostgresWorld,
-  server: PostgresProcess,
-  configuration: PostgresConfiguration,
-): Promise<void> {
+  { server, configuration, view: given }: Pick<Primary, 'server' | 'configuration' | 'view'>,
+): Promise<PostgresView> {
   const until = world.monotonicNow() + TENDING_MS;
+  let view = given;
   for (let step = 0; step < STEPS_MAX && world.monotonicNow() < until; step += 1) {
-    const facts = await readPresentPostgresStandbys(world, server, await readPostgresView(world));
-    const primary = { server, facts, configuration, view: await readPostgresView(world) };
-    // After a split brain, the cluster uses the record from one partition, and this primary may have been in the
-    // other.
-    if (primary.view.states.get(world.node) !== 'complete') return;
-    if (!world.settings.isSynchronous) return recordLags(world, primary);
-    if (!isDurableCommitSetting(configuration.synchronousCommit))
-      return enforceDurableCommits(world, primary, configuration.synchronousCommit);
-    if (!(await takeSynchronousStep(world, primary))) return;
+    const facts = await readPresentPostgresStandbys(world, server, view);
+    const { isSynchronous } = world.settings;
+    const overdue = isSynchronous ? [] : await findOverduePostgresStandbys(world, facts);
+    const primary = { server, facts, overdue, configuration, view };
+    if (await isSettled(world, primary)) {
+      await takeStep(world, primary);
+      break;
+    }
+    // Waiting for the standbys may have taken several seconds.
+    const mayContinue = await takeStep(world, { ...primary, view: await readPostgresView(world) });
+    view = await readPostgresView(world);
+    if (!mayContinue) break;
   }
+  return view;
+}
+
+/** Returns true if the record, the mark and the standbys that commits wait for need no change. */
+async function isSettled(world: PostgresWorld, primary: Primary): Promise<boolean> {
+  const { view, facts, configuration } = primary;
+  if (view.states.get(world.node) !== 'complete') return false;
+  if (!world.settings.isSynchronous) {
+    const alone = { timeline: facts.position.timeline, covered: completeStandbys(view) };
+    return proposeLagStates(world, primary).size === 0 && isPostgresMarkedAs(world, alone);
+  }
+  const required = readSynchronousStandbyNames(facts.standbyNames, world.settings.isStrict);
+  return (
+    isDurableCommitSetting(configuration.synchronousCommit) &&
+    required !== undefined &&
+    findSynchronousStep(world, primary, required) === undefined &&
+    isPostgresMarkedAs(world, coveredMark(view, facts))
+  );
 }
 
 /** Returns true if another step may follow. */
+async function takeStep(world: PostgresWorld, primary: Primary): Promise<boolean> {
+  const { synchronousCommit } = primary.configuration;
+  // After a split brain, the cluster uses the record from one partition, and this primary may have been in the other.
+  if (primary.view.states.get(world.node) !== 'complete') return false;
+  if (!world.settings.isSynchronous) await recordLags(world, primary);
+  else if (isDurableCommitSetting(synchronousCommit)) return takeSynchronousStep(world, primary);
+  else await enforceDurableCommits(world, primary, synchronousCommit);
+  return false;
+}
+
 async function takeSynchronousStep(world: PostgresWorld, primary: Primary): Promise<boolean> {
   const { view, facts } = primary;
   const required = readSynchronousStandbyNames(facts.standbyNames, world.settings.isStrict);
   if (required === undefined) return continueWithout(world, primary, otherNodes(view), []);
   await holdSubscribersBehind(world, primary, required);
-  const intact = world.settings.isStrict ? required.filter((node) => isIntact(primary, node)) : [];
-  const step = nextSynchronousStep({ ...view, standbys: facts.standbys, required, intact });
+  const step = findSynchronousStep(world, primary, required);
   switch (step?.kind) {
     case undefined:
       warnOfStrictMode(world, facts);
-      await markCoveredNodes(world, view, facts);
+      await markAlone(world, coveredMark(view, facts));
       return false;
     case 'blocked':
       warnOfBlockedCommits(world, step.nodes);
@@ -85,6 +118,16 @@ async function takeSynchronousStep(world: PostgresWorld, primary: Primary): Prom
     case 'complete':
       return completeStandby(world, primary, step.node);
   }
+}
+
+function findSynchronousStep(
+  { settings }: PostgresWorld,
+  primary: Primary,
+  required: readonly string[],
+): SynchronousStep | undefined {
+  const { view, facts } = primary;
+  const intact = settings.isStrict ? required.filter((node) => isIntact(primary, node)) : [];
+  return nextSynchronousStep({ ...view, standbys: facts.standbys, required, intact });
 }
 
 function isIntact({ view, facts }: Primary, node: string): boolean {
@@ -119,16 +162,15 @@ async function markAlone(world: PostgresWorld, alone: PostgresAlone | undefined)
   await publishPostgresReport(world, { alone });
 }
 
-/** Removes the mark once commits wait for every recorded node. */
-async function markCoveredNodes(
-  world: PostgresWorld,
+/** No mark is needed once commits wait for every recorded node. */
+function coveredMark(
   view: PostgresView,
   { standbyNames, position }: PostgresFacts,
-): Promise<void> {
+): PostgresAlone | undefined {
   const required = readSynchronousStandbyNames(standbyNames) ?? [];
   const alone = synchronousMark(view, position.timeline, required);
   const isShared = alone.covered.length > 0 && alone.covered.length === otherNodes(view).length;
-  await markAlone(world, isShared ? undefined : alone);
+  return isShared ? undefined : alone;
 }
 
 function synchronousMark(
@@ -204,7 +246,7 @@ async function completeStandby(
   { server, facts }: Primary,
   node: string,
 ): Promise<boolean> {
-  if (!(await passBarrier(world, server))) return false;
+  if (!(await passPostgresBarrier(world, server, WAIT_MS))) return false;
   const { position } = await requirePostgresFacts(world, server);
   const hasFlushed = await pollPostgres(world, WAIT_MS, async () => {
     const { standbys, standbyNames } = await requirePostgresFacts(world, server);
@@ -213,61 +255,30 @@ async function completeStandby(
   });
   if (!hasFlushed) return false;
   await changePostgresRecord(world, facts.system, () => new Map([[node, 'complete']]));
-  await markCoveredNodes(world, await readPostgresView(world), facts);
+  await markAlone(world, coveredMark(await readPostgresView(world), facts));
   world.log('info', `${node} has every commit, and commits wait for it`);
   return true;
 }
 
-/**
- * Commits wait only after the checkpointer has read the new setting, which it does before it starts a checkpoint. On
- * a busy server a checkpoint can exceed the monitor's timeout, so the checkpoint runs in the background.
- */
-async function passBarrier(world: PostgresWorld, server: PostgresProcess): Promise<boolean> {
-  const ask = (sql: string): Promise<string> => executePostgres(world, server, sql);
-  const barrier =
-    (await readPostgresMemory(world)).barrier ??
-    (await ask("select pg_current_wal_insert_lsn() - '0/0'"));
-  await rememberPostgres(world, { barrier });
-  const isPassed = async (): Promise<boolean> =>
-    (await ask(`select redo_lsn - '0/0' >= ${BigInt(barrier)} from pg_control_checkpoint()`)) ===
-    't';
-  if (await isPassed()) return true;
-  const name = 'holdfast-checkpoint';
-  const running = `select count(*) from pg_stat_activity where application_name = '${name}'`;
-  if ((await ask(running)) === '0') {
-    const psql = psqlCommand(world, {
-      host: server.host,
-      port: server.port,
-      application_name: name,
-    });
-    const { user } = world.settings;
-    await world.launch(['runuser', '-u', user, '--', ...psql, '--command=checkpoint'], {
-      directory: '/',
-      env: postgresEnvironment(world.settings),
-    });
-  }
-  return pollPostgres(world, WAIT_MS, isPassed);
+function proposeLagStates(
+  { settings: { maxLagBytes } }: PostgresWorld,
+  { view, facts, overdue }: Primary,
+): PostgresDataStates {
+  return changedPostgresLagStates({ ...view, standbys: facts.standbys, maxLagBytes, overdue });
+}
+
+function completeStandbys({
+  self,
+  states,
+}: Pick<PostgresView, 'self' | 'states'>): readonly string[] {
+  return [...states.keys()].filter((node) => node !== self && states.get(node) === 'complete');
 }
 
 async function recordLags(world: PostgresWorld, primary: Primary): Promise<void> {
   const { server, view, facts } = primary;
-  const { maxLagBytes, maxLagMs } = world.settings;
-  const samples = recentWalSamples(
-    (await readPostgresMemory(world)).walSamples ?? [],
-    [String(facts.position.location), world.monotonicNow()],
-    maxLagMs,
-  );
-  await rememberPostgres(world, { walSamples: samples });
-  const due = BigInt(samples[0]?.[0] ?? facts.position.location);
-  const overdue = facts.standbys.filter(({ flushed }) => flushed < due).map(({ node }) => node);
-  const proposed = changedPostgresLagStates({
-    ...view,
-    standbys: facts.standbys,
-    maxLagBytes,
-    overdue,
-  });
+  const proposed = proposeLagStates(world, primary);
   const complete = (states: PostgresDataStates): readonly string[] =>
-    [...states.keys()].filter((node) => node !== view.self && states.get(node) === 'complete');
+    completeStandbys({ ...view, states });
   // An unclean node may not know that it is outdated. The next monitor releases a standby that this one outdates.
   const unclean = otherNodes(view).filter((node) => view.nodes.get(node) === 'unclean');
   const joining = complete(proposed);

@@ -1,7 +1,9 @@
 /** Determines which standbys the primary counts as present. */
 import type { PostgresView } from '../election/election.ts';
 import { type PostgresFacts, type PostgresSender, requirePostgresFacts } from '../server/facts.ts';
+import { recentWalSamples } from './asynchronous.ts';
 import { readLeavingPostgresNodes } from './leaving.ts';
+import { readPostgresMemory, rememberPostgres } from '../memory.ts';
 import type { PostgresProcess } from '../server/query.ts';
 import { findPostgresServer, pollPostgres } from '../server/server.ts';
 import type { PostgresWorld } from '../world.ts';
@@ -59,6 +61,21 @@ export async function readPresentPostgresStandbys(
   if (pending.length > 0 && (await findPostgresServer(world))?.status !== 'ready')
     throw new Error('the server is shutting down');
   return { ...facts, standbys: facts.standbys.filter(({ node }) => !pending.includes(node)) };
+}
+
+/** Samples the primary's WAL location, and returns the standbys that may lack WAL older than `max_lag_time`. */
+export async function findOverduePostgresStandbys(
+  world: PostgresWorld,
+  { position, standbys }: PostgresFacts,
+): Promise<readonly string[]> {
+  const samples = recentWalSamples(
+    (await readPostgresMemory(world)).walSamples ?? [],
+    [String(position.location), world.monotonicNow()],
+    world.settings.maxLagMs,
+  );
+  await rememberPostgres(world, { walSamples: samples });
+  const due = BigInt(samples[0]?.[0] ?? position.location);
+  return standbys.filter(({ flushed }) => flushed < due).map(({ node }) => node);
 }
 
 function senderOf({ standbys }: PostgresFacts, node: string): PostgresSender | undefined {

@@ -48,19 +48,26 @@ export async function followPostgresPrimary(
   return launchPostgresStandby(world);
 }
 
+/** If this returns true, `followPostgresPrimary` does not contact the primary. */
+export function isStreamingFromPostgresPrimary(
+  world: PostgresWorld,
+  { facts, primary }: Following,
+): boolean {
+  return facts.isStreaming && facts.upstream === postgresUpstreamConnection(world, primary);
+}
+
 async function keepFollowing(
   world: PostgresWorld,
   following: Following,
 ): Promise<Outcome | undefined> {
   const { facts, primary } = following;
   const alone = await readPostgresAlone(world);
-  const isConnected = facts.upstream === postgresUpstreamConnection(world, primary);
+  const isConnected = isStreamingFromPostgresPrimary(world, following);
   if (facts.isStreaming && (isConnected || alone === undefined)) {
     await (isConnected ? connectPostgresStandby : configureUpstream)(world, following);
     // This standby is now following a later timeline, so the primary has every commit that this server acknowledged.
     if (alone !== undefined && alone.timeline < facts.position.timeline)
       await markPostgresAlone(world, undefined);
-    if (isConnected) await checkLogin(world, primary);
     return undefined;
   }
   const notReplicating = (reason: string): void => {
@@ -207,7 +214,8 @@ async function trackDisconnection(world: PostgresWorld, isStreaming: boolean): P
   );
 }
 
-async function checkLogin(world: PostgresWorld, primary: string): Promise<void> {
+/** Warns if a standby that is streaming could not connect again. */
+export async function checkPostgresLogin(world: PostgresWorld, primary: string): Promise<void> {
   const now = world.monotonicNow();
   const { loginCheckedAt = -Infinity } = await readPostgresMemory(world);
   if (now - loginCheckedAt < LOGIN_CHECK_MS) return;

@@ -11,6 +11,7 @@ const CLUSTER_CALL = /^(cibadmin|crm_|attrd_updater)/;
 const RECORD_QUERY = /^cibadmin --query --scope nodes/;
 const OWN_WAL_READ = /pg_waldump| od -An/;
 const HAONE_PROMOTED = {
+  CRM_meta_notify_active_uname: 'haone hatwo',
   ...{ CRM_meta_notify_type: 'post', CRM_meta_notify_operation: 'promote' },
   ...{ CRM_meta_notify_promote_resource: 'db:0', CRM_meta_notify_promote_uname: 'haone' },
 };

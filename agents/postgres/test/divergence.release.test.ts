@@ -153,6 +153,7 @@ void t.test('a standby that has waited for a primary compares its WAL too', { sk
   await pair.must(cluster, 'haone', 'promote');
   await untilOpen(pair, 'hatwo');
   await pair.ask(cluster, 'hatwo', 'notify', {
+    CRM_meta_notify_active_uname: 'haone hatwo',
     // Only in this mode does the notification connect a standby that has been away.
     synchronous_strict: 'true',
     ...{ CRM_meta_notify_type: 'post', CRM_meta_notify_operation: 'promote' },

@@ -8,7 +8,9 @@ void t.test('a standby is detached until it streams again', async (t) => {
   const world = {
     ...createAgentTestHost(),
     ...{ resource: 'db', node: 'hatwo', meta: {} },
-    settings: { data: '/srv/db/main', addresses: new Map() },
+    settings: { data: '/nonexistent/main', addresses: new Map() },
+    // The marks cannot be written, so only the memory is tested.
+    warn: () => undefined,
     attributes: { get: () => Promise.resolve(undefined) },
   } as unknown as PostgresWorld;
   const view: PostgresView = {

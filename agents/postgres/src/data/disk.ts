@@ -5,13 +5,17 @@ import { describeSpaceTrend, nextSpaceTrend } from '@holdfast/base';
 import { flushDirectory, replaceFile } from '@holdfast/base/replace-file';
 import { readPostgresMemory, rememberPostgres } from '../memory.ts';
 import { formatMegabytes, MEGABYTE, type PostgresWorld } from '../world.ts';
-import { knownPostgresWriteFault } from './write-probe.ts';
+import { knownPostgresWriteFault, type PostgresWriteFault } from './write-probe.ts';
 
-export type DiskSpace = { readonly freeBytes: number; readonly totalBytes: number };
+export type DiskSpace = {
+  readonly freeBytes: number;
+  readonly totalBytes: number;
+  readonly lacksInodes: boolean;
+};
 
 /** With less free space than this, the server cannot create new WAL segments. */
 const FULL_BYTES = 32 * MEGABYTE;
-/** With less than this, tables cannot grow either. The write probe may still succeed, because it runs as root. */
+/** With less than this, tables cannot grow either. */
 const EXHAUSTED_BYTES = MEGABYTE;
 const LOW_BYTES = 1024 * MEGABYTE;
 const LOW_SHARE = 0.05;
@@ -52,21 +56,39 @@ export function listDirectory(path: string): Promise<readonly string[]> {
 
 export async function readDiskSpace(path: string): Promise<DiskSpace | undefined> {
   const found = await statfs(path).catch(() => undefined);
-  return found && { freeBytes: found.bavail * found.bsize, totalBytes: found.blocks * found.bsize };
+  if (found === undefined) return undefined;
+  const { bavail, blocks, bsize, files, ffree } = found;
+  // A filesystem without a limit reports no inodes at all.
+  const lacksInodes = files > 0 && ffree === 0;
+  return { freeBytes: bavail * bsize, totalBytes: blocks * bsize, lacksInodes };
+}
+
+function essentialPaths({ settings: { data } }: PostgresWorld): readonly string[] {
+  return [data, `${data}/pg_wal`];
+}
+
+/** Returns the result of the write probe, or else the lack of space or inodes that makes writes fail. */
+async function findWriteFault(world: PostgresWorld): Promise<PostgresWriteFault | undefined> {
+  const fault = knownPostgresWriteFault(world);
+  if (fault !== undefined) return fault;
+  for (const path of essentialPaths(world)) {
+    const { freeBytes = Infinity, lacksInodes = false } = (await readDiskSpace(path)) ?? {};
+    if (freeBytes >= EXHAUSTED_BYTES && !lacksInodes) continue;
+    const state = freeBytes < EXHAUSTED_BYTES ? 'is full' : 'has no free inodes';
+    return { kind: 'full', text: `the disk of ${path} ${state}; free some space` };
+  }
+  return undefined;
 }
 
 /** Returns the reason why a running primary cannot store its clients' writes, if there is one. */
 export async function findPostgresWriteFailure(world: PostgresWorld): Promise<string | undefined> {
-  const fault = knownPostgresWriteFault(world);
-  if (fault !== undefined) return fault.kind === 'slow' ? undefined : fault.text;
-  const { data } = world.settings;
-  const { freeBytes = Infinity } = (await readDiskSpace(data)) ?? {};
-  return freeBytes < EXHAUSTED_BYTES ? `the disk of ${data} is full; free some space` : undefined;
+  const fault = await findWriteFault(world);
+  return fault?.kind === 'slow' ? undefined : fault?.text;
 }
 
 /** Returns true, and warns, if the disk of the data or the WAL is full or does not accept writes. */
 export async function checkPostgresDisks(world: PostgresWorld): Promise<boolean> {
-  const fault = knownPostgresWriteFault(world);
+  const fault = await findWriteFault(world);
   if (fault === undefined) return checkSpace(world);
   world.warn(fault.kind === 'full' ? 'disk-space' : 'disk-fault', fault.text);
   return true;
@@ -76,7 +98,7 @@ export async function checkPostgresDisks(world: PostgresWorld): Promise<boolean>
 async function checkSpace(world: PostgresWorld): Promise<boolean> {
   const { data } = world.settings;
   const tablespaces = await listDirectory(`${data}/pg_tblspc`);
-  const essential = [data, `${data}/pg_wal`];
+  const essential = essentialPaths(world);
   let leastBytes = Infinity;
   let isFull = false;
   for (const path of [...essential, ...tablespaces.map((name) => `${data}/pg_tblspc/${name}`)]) {

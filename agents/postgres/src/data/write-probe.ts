@@ -2,8 +2,12 @@
  * Tests whether the disks of the data and the WAL accept writes. The monitor's queries cannot show this, because the
  * server answers them from memory. A write to a hung disk blocks a thread of this process until the disk returns, so
  * there is only one probe at a time, and it may outlast many monitors.
+ *
+ * The probe flushes a new timestamp of the directory, which is the smallest write that a filesystem offers: one block
+ * in its journal. Overwriting a file would change a timestamp too, and creating one changes several more blocks. The
+ * probe needs no free space, so disk.ts looks at that.
  */
-import { constants, open } from 'node:fs/promises';
+import { access, constants, open, stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PostgresWorld } from '../world.ts';
 
@@ -25,12 +29,10 @@ const EVERY_MS = 5000;
 const WAIT_MS = 100;
 /** If storage stalls under both nodes, the standby withdraws before the primary would yield to it. */
 const LIMIT_MS = { slow: 20_000, hung: 30_000 };
-/** `O_TMPFILE`. A file without a name cannot be left behind, nor get into a backup. */
-const UNNAMED_FILE = 0o20000000 | constants.O_DIRECTORY | constants.O_WRONLY;
 
-/** Other errors, such as a missing directory or no support for unnamed files, show nothing about the disk. */
+/** Other errors, such as a missing directory, show nothing about the disk. */
 const FAULTS = new Map<unknown, readonly [PostgresWriteFault['kind'], string]>([
-  ['ENOSPC', ['full', 'is full or has no free inodes; free some space']],
+  ['ENOSPC', ['full', 'is full; free some space']],
   ['EROFS', ['broken', 'is read-only; see the kernel log']],
   ['EIO', ['broken', 'reports I/O errors; see the kernel log']],
 ]);
@@ -42,12 +44,13 @@ const probes = new Map<string, Probe>();
 export async function probePostgresWrites({
   settings: { data },
   monotonicNow,
+  now,
 }: PostgresWorld): Promise<void> {
   const probe: Probe = probes.get(data) ?? { path: data, since: -Infinity };
   probes.set(data, probe);
   if (probe.running === undefined && monotonicNow() - probe.since >= EVERY_MS) {
     probe.since = monotonicNow();
-    probe.running = writeToEach(probe, [data, `${data}/pg_wal`]);
+    probe.running = writeToEach(probe, [data, `${data}/pg_wal`], now() / 1000);
   }
   if (probe.running !== undefined)
     await Promise.race([probe.running, sleep(WAIT_MS, undefined, { ref: false })]);
@@ -85,23 +88,39 @@ export function isPostgresDiskUnusable(world: PostgresWorld): boolean {
   return fault?.kind === 'broken' || fault?.kind === 'hung';
 }
 
-async function writeToEach(probe: Probe, paths: readonly string[]): Promise<void> {
+async function writeToEach(probe: Probe, paths: readonly string[], seconds: number): Promise<void> {
+  const devices = new Set<number>();
   let fault: PostgresWriteFault | undefined;
   for (const path of paths) {
     probe.path = path;
-    fault ??= await writeTo(path);
+    fault ??= await writeOncePerDevice(path, devices, seconds).then(
+      () => undefined,
+      (cause: unknown) => faultOf(path, cause),
+    );
   }
   probe.fault = fault;
   probe.running = undefined;
 }
 
-async function writeTo(path: string): Promise<PostgresWriteFault | undefined> {
+async function writeOncePerDevice(
+  path: string,
+  written: Set<number>,
+  seconds: number,
+): Promise<void> {
+  const { dev } = await stat(path);
+  // Another mount of the same device may be read-only.
+  if (written.has(dev)) return access(path, constants.W_OK);
+  const directory = await open(path, constants.O_RDONLY | constants.O_DIRECTORY);
   try {
-    const file = await open(path, UNNAMED_FILE | constants.O_DSYNC, 0o600);
-    await file.write('\n').finally(() => file.close());
-    return undefined;
-  } catch (cause) {
-    const known = FAULTS.get((cause as NodeJS.ErrnoException).code);
-    return known && { kind: known[0], text: `the disk of ${path} ${known[1]}` };
+    await directory.utimes(seconds, seconds);
+    await directory.sync();
+    written.add(dev);
+  } finally {
+    await directory.close();
   }
+}
+
+function faultOf(path: string, cause: unknown): PostgresWriteFault | undefined {
+  const known = FAULTS.get((cause as NodeJS.ErrnoException).code);
+  return known && { kind: known[0], text: `the disk of ${path} ${known[1]}` };
 }

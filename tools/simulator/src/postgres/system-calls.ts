@@ -79,7 +79,9 @@ function fileCalls(node: PostgresNode, write: Write): Readonly<Record<string, un
     value === undefined ? failure('ENOENT') : AgentPromise.resolve(value);
   const done = (): Promise<void> => AgentPromise.resolve();
   const read = (word: Uint32Array): Promise<Uint32Array> => found(word.fill(RECORD_BYTES));
-  const file = { read, chown: done, close: done, write: done };
+  // A timestamp needs no free space.
+  const sync = (): Promise<void> => (node.disk === 'full' ? done() : write(() => undefined));
+  const file = { read, chown: done, close: done, utimes: done, sync };
   const control = (): string | undefined =>
     node.data && `${formatControlData(node.data, false)}${node.data.starts}`;
   return {
@@ -89,6 +91,7 @@ function fileCalls(node: PostgresNode, write: Write): Readonly<Record<string, un
       const ino = inodeOf(node, path);
       return found(ino && { uid: 1, gid: 1, dev: 1, ino, size: 0 });
     },
+    access: done,
     realpath: found,
     readlink: () => failure('EINVAL'),
     readdir: (path: string) =>
@@ -99,12 +102,12 @@ function fileCalls(node: PostgresNode, write: Write): Readonly<Record<string, un
     },
     rm: (path: string) => write(() => files.delete(path)),
     open: (path: string, flags?: string | number) =>
-      flags === undefined
-        ? found(file)
-        : write(() => {
-            if (flags === 'wx') files.set(path, '');
+      flags === 'wx'
+        ? write(() => {
+            files.set(path, '');
             return file;
-          }),
+          })
+        : found(file),
   };
 }
 

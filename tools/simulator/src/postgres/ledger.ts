@@ -21,6 +21,10 @@ type Commit = { readonly record: WalRecord; readonly node: string; readonly atMs
 const LAG_MARGIN_MS = 25_000;
 const RENEWAL_MS = 20_000;
 
+function declinesToWait({ files }: PostgresNode): boolean {
+  return files.get(ALTERED_FILE)?.includes("synchronous_commit = 'off'") === true;
+}
+
 export class Ledger {
   /** Whether the parameters leave the mode to the server's `synchronous_commit`. */
   isModeImplied = true;
@@ -62,11 +66,7 @@ export class Ledger {
   isRenewable(): boolean {
     const { nodes, world } = this.#site;
     if (world.now() - (this.#forgivenAtMs ?? Infinity) < RENEWAL_MS) return false;
-    return nodes.every(
-      ({ server, files }) =>
-        server?.isByHand === false &&
-        files.get(ALTERED_FILE)?.includes("synchronous_commit = 'off'") !== true,
-    );
+    return nodes.every((node) => node.server?.isByHand === false && !declinesToWait(node));
   }
 
   /** Promises again that no further commit is lost. Call this only while all nodes are complete. */
@@ -111,7 +111,10 @@ export class Ledger {
     synchronous,
     synchronous_strict: strict,
   }: Readonly<Record<string, string>>): void {
+    const wasImplied = this.isModeImplied;
     this.isModeImplied = synchronous === undefined && strict !== 'true';
+    if (this.isModeImplied && !wasImplied && this.#site.nodes.some(declinesToWait))
+      this.forgive('the parameters no longer override synchronous_commit = off');
     this.wasEverStrict ||= strict === 'true';
     this.#isStrict &&= strict === 'true';
     if (synchronous === 'false' && strict !== 'true') {

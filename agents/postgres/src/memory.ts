@@ -1,7 +1,6 @@
 /** State that one operation leaves for the next. It survives a restart of the daemon, but not a reboot. */
 import { resourceFileName } from '@holdfast/agent';
 import { parseJson, type SpaceTrend } from '@holdfast/base';
-import type { WalSample } from './replication/asynchronous.ts';
 import type { PostgresWorld } from './world.ts';
 
 export type PostmasterIdentity = {
@@ -12,6 +11,9 @@ export type PostmasterIdentity = {
   /** The device and inode of its working directory. */
   readonly directory: string | undefined;
 };
+
+/** A WAL location (in decimal), and the time by which the primary had reached it. */
+export type WalSample = readonly [string, number];
 
 /** Times are monotonic milliseconds, and WAL locations are decimal numbers. */
 export type PostgresMemory = {

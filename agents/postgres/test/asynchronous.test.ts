@@ -1,9 +1,6 @@
 import t from 'tap';
-import {
-  changedPostgresLagStates,
-  recentWalSamples,
-  type WalSample,
-} from '#src/replication/asynchronous.js';
+import type { WalSample } from '#src/memory.js';
+import { changedPostgresLagStates, recentWalSamples } from '#src/replication/asynchronous.js';
 import type { PostgresDataState } from '#src/election/election.js';
 
 type Given = {

@@ -4,6 +4,7 @@
  * that has been disconnected for hours would lose hours of commits.
  */
 import type { PostgresDataState, PostgresDataStates } from '../election/election.ts';
+import type { WalSample } from '../memory.ts';
 import type { SynchronousFacts } from './synchronous.ts';
 
 export type PostgresLagFacts = Omit<SynchronousFacts, 'required'> & {
@@ -33,9 +34,6 @@ export function changedPostgresLagStates(facts: PostgresLagFacts): PostgresDataS
   }
   return changes;
 }
-
-/** A WAL location (in decimal), and the time by which the primary had reached it. */
-export type WalSample = readonly [string, number];
 
 /** The number of samples that cover `max_lag_time`. */
 const SAMPLES_MAX = 16;

@@ -12,6 +12,9 @@ export type PostmasterIdentity = {
   readonly directory: string | undefined;
 };
 
+/** A WAL location (in decimal), and the time by which the primary had reached it. */
+export type WalSample = readonly [string, number];
+
 /** Times are monotonic milliseconds, and WAL locations are decimal numbers. */
 export type PostgresMemory = {
   /** This node has seen a primary or been one since it booted, so its copy of the replication record is up to date. */
@@ -35,7 +38,7 @@ export type PostgresMemory = {
   /** The last monitor got no response, so a stop does not wait for a clean shutdown. */
   readonly isHung?: boolean | undefined;
   /** On an asynchronous primary, the recent WAL locations, each with the time by which it had been reached. */
-  readonly walSamples?: readonly (readonly [string, number])[] | undefined;
+  readonly walSamples?: readonly WalSample[] | undefined;
   /** Commits are known to wait for the standbys once a checkpoint has started at or after this location. */
   readonly barrier?: string | undefined;
   /** The instance has been started since this node last saw a primary or was one. */

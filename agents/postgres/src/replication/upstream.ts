@@ -48,21 +48,26 @@ export async function followPostgresPrimary(
   return launchPostgresStandby(world);
 }
 
+/** If this returns true, `followPostgresPrimary` does not contact the primary. */
+export function isStreamingFromPostgresPrimary(
+  world: PostgresWorld,
+  { facts, primary }: Following,
+): boolean {
+  return facts.isStreaming && facts.upstream === postgresUpstreamConnection(world, primary);
+}
+
 async function keepFollowing(
   world: PostgresWorld,
   following: Following,
 ): Promise<Outcome | undefined> {
   const { facts, primary } = following;
   const alone = await readPostgresAlone(world);
-  const isConnected = facts.upstream === postgresUpstreamConnection(world, primary);
+  const isConnected = isStreamingFromPostgresPrimary(world, following);
   if (facts.isStreaming && (isConnected || alone === undefined)) {
-    await connectPostgresStandby(world, following);
+    await (isConnected ? connectPostgresStandby : configureUpstream)(world, following);
     // This standby is now following a later timeline, so the primary has every commit that this server acknowledged.
     if (alone !== undefined && alone.timeline < facts.position.timeline)
       await markPostgresAlone(world, undefined);
-    if (!isConnected) return undefined;
-    await notePostgresMark(world, 'followed', primary);
-    await checkLogin(world, primary);
     return undefined;
   }
   const notReplicating = (reason: string): void => {
@@ -71,12 +76,11 @@ async function keepFollowing(
   const upstream = await readPostgresUpstream(world, primary);
   if (!upstream.ok) {
     notReplicating(upstream.fault);
-    if (alone === undefined) await connectPostgresStandby(world, following);
+    if (alone === undefined) await configureUpstream(world, following);
     return undefined;
   }
   const restart = await restartIfUnableToFollow(world, following, upstream.value);
   if (restart !== undefined) return restart;
-  await notePostgresMark(world, 'followed', primary);
   if (await connectPostgresStandby(world, following, upstream.value)) {
     notReplicating('connecting');
     return undefined;
@@ -118,8 +122,18 @@ async function restartIfStalled(
   return launchPostgresStandby(world);
 }
 
-/** Returns true if a setting was changed. The operator's own slot is kept unless the primary is known to lack it. */
+/** Connects a standby that is known not to have diverged from the primary. Returns true if a setting was changed. */
 export async function connectPostgresStandby(
+  world: PostgresWorld,
+  following: Following,
+  upstream?: PostgresUpstream,
+): Promise<boolean> {
+  await notePostgresMark(world, 'followed', following.primary);
+  return configureUpstream(world, following, upstream);
+}
+
+/** Returns true if a setting was changed. The operator's own slot is kept unless the primary is known to lack it. */
+async function configureUpstream(
   world: PostgresWorld,
   { server, view, facts, primary }: Following,
   upstream?: PostgresUpstream,
@@ -153,13 +167,14 @@ async function restartIfUnableToFollow(
 
 async function hasDiverged(
   world: PostgresWorld,
-  { view, facts }: Following,
+  { server, view, facts }: Following,
   upstream: PostgresUpstream,
   remains: PostgresRemains,
 ): Promise<boolean> {
   const isRecorded = view.states.has(view.self);
   if (await isUnrelatedPostgresData(world, { remains, upstream, isRecorded })) return true;
-  const found = await findPostgresFork(world, remains, upstream);
+  const running = { pid: server.pid, position: facts.position };
+  const found = await findPostgresFork(world, { ...remains, running }, upstream);
   return found !== undefined && isNewerWalPosition(facts.position, found.fork);
 }
 
@@ -199,7 +214,8 @@ async function trackDisconnection(world: PostgresWorld, isStreaming: boolean): P
   );
 }
 
-async function checkLogin(world: PostgresWorld, primary: string): Promise<void> {
+/** Warns if a standby that is streaming could not connect again. */
+export async function checkPostgresLogin(world: PostgresWorld, primary: string): Promise<void> {
   const now = world.monotonicNow();
   const { loginCheckedAt = -Infinity } = await readPostgresMemory(world);
   if (now - loginCheckedAt < LOGIN_CHECK_MS) return;

@@ -5,8 +5,8 @@ export {
   changeFinding,
   liveMigrationFinding,
   PATCH_STANDBY,
-  patchAdvice,
   patchFinding,
+  withPatchAdvice,
 } from './producers/changes.ts';
 export { clientLinkFindings } from './producers/client-links.ts';
 export { cibFileFindings, clusterWarningTexts, collectFindings } from './producers/collect.ts';

@@ -1,7 +1,6 @@
 /** Connects the readiness tracker to a running node. */
 import { nodeName } from '@holdfast/base';
-import { patchAdvice, patchFinding } from '@holdfast/findings/producers';
-import type { ReadinessCause } from '@holdfast/ipc';
+import { withPatchAdvice } from '@holdfast/findings/producers';
 import { readNodeActivity } from '@holdfast/node';
 import type { Cluster } from '@holdfast/status';
 import { readChangeFindings } from '../members/change-reports.ts';
@@ -45,7 +44,10 @@ export function openReadinessWatch(
     calculate: forecastCalculator(scheduler),
     isSettled: () => readNodeActivity(node) === 'idle',
     overrides: () => [...overrides.records, ...transientOverrides(node)],
-    explain: (causes) => duringPatch(parts, causes),
+    explain: (causes) =>
+      causes.length === 0
+        ? []
+        : withPatchAdvice(causes, readChangeFindings(node), parts.interpretedCib),
     rehearsal: () => rehearsal.current(),
     log: log.write,
     alert: (isReady, description) => {
@@ -66,14 +68,4 @@ export function openReadinessWatch(
       tracker.close();
     },
   };
-}
-
-function duringPatch(
-  { node, interpretedCib }: WatchParts,
-  causes: readonly ReadinessCause[],
-): ReadinessCause[] {
-  const patch = causes.length === 0 ? undefined : patchFinding(readChangeFindings(node));
-  if (patch === undefined) return [...causes];
-  const found = interpretedCib();
-  return causes.map((each) => ({ ...each, ...patchAdvice(found, patch, each) }));
 }

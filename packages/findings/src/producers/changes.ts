@@ -28,35 +28,30 @@ export function patchFinding(findings: readonly Finding[]): Finding | undefined 
   return findings.find(({ code, change }) => change === PATCH_KIND && code.startsWith('change-'));
 }
 
-type Advised = Pick<Finding, 'text' | 'fix'>;
+type Problem = Pick<Finding, 'text' | 'fix' | 'change'>;
 
 /**
- * Names the patch as the reason for its standby and its reboot. The usual advice, to bring the node online or to start
- * it, would end a running patch, or put a half-updated node into service. Returns undefined for any other problem.
+ * Names the patch among `reported` as the reason for its standby and its reboot. The usual advice, to bring the node
+ * online or to start it, would end a running patch, or put a half-updated node into service.
  */
-export function patchAdvice(
-  { nodes }: Cluster,
-  patch: Finding,
-  { text, fix }: Advised,
-): Advised | undefined {
-  const isReplaced = nodes
-    .filter(({ attributes }) => attributes.get('standby') === PATCH_STANDBY)
-    .some(
-      (node) =>
-        fix === endStandbyCommand(node) ||
-        (patch.code === 'change-running' && fix === nodeStartAdvice(node.name)),
-    );
-  return isReplaced ? { text: `${text}, because ${patch.text}`, fix: patch.fix } : undefined;
-}
-
-export function withPatchAdvice(found: Cluster, findings: readonly Finding[]): readonly Finding[] {
-  const patch = patchFinding(findings);
-  if (patch === undefined) return findings;
-  return findings.map((each) => {
-    // The forecast's causes already have the advice.
-    const advised = { ...each, ...patchAdvice(found, patch, each) };
-    return advised.fix === patch.fix ? { ...advised, change: PATCH_KIND } : each;
-  });
+export function withPatchAdvice<Each extends Problem>(
+  problems: readonly Each[],
+  reported: readonly Finding[],
+  readCluster: () => Cluster,
+): Each[] {
+  const patch = patchFinding(reported);
+  if (patch === undefined) return [...problems];
+  const replaced = readCluster()
+    .nodes.filter(({ attributes }) => attributes.get('standby') === PATCH_STANDBY)
+    .flatMap((node) => [
+      endStandbyCommand(node),
+      ...(patch.code === 'change-running' ? [nodeStartAdvice(node.name)] : []),
+    ]);
+  return problems.map((each) =>
+    each.fix !== null && replaced.includes(each.fix)
+      ? { ...each, text: `${each.text}, because ${patch.text}`, fix: patch.fix, change: PATCH_KIND }
+      : each,
+  );
 }
 
 export function liveMigrationFinding(subject: string, obstacle: string): Finding {

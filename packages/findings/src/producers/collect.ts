@@ -44,9 +44,9 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
     ...(cluster.cabling === undefined ? [] : cablingFindings(cluster.cabling)),
     ...reported,
   ]);
-  const all =
-    failover === undefined ? observed : withOneRehearsal(withForecast(observed, failover));
-  return findingsFrom('advice', withoutLentOutages(withPatchAdvice(found, all)));
+  const advised = withPatchAdvice(observed, reported, () => found);
+  const all = failover === undefined ? advised : withOneRehearsal(withForecast(advised, failover));
+  return findingsFrom('advice', withoutLentOutages(all));
 }
 
 /** A borrowed address is served, although the CIB, and therefore the forecast, has it on a lost node or nowhere. */
@@ -91,7 +91,12 @@ function withForecast(
   });
   const predicted = causes
     .filter((cause) => !observed.some((each) => isSameForecastCause(each, cause)))
-    .map((cause) => ({ ...findingOf(cause), isCause: true, sinceMs: cause.sinceMs }))
+    .map(({ change, ...cause }) => ({
+      ...findingOf(cause),
+      isCause: true,
+      sinceMs: cause.sinceMs,
+      ...(change !== undefined && { change }),
+    }))
     // An outdated forecast must not prolong an outage that has ended.
     .filter(({ impact }) => failover.isCurrent || impact !== 'down');
   const proofs = proofFindings(failover).filter(

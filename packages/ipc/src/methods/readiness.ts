@@ -29,6 +29,8 @@ const readinessCause = record({
   by: orNull(text),
   /** The nodes whose failure the cluster could not recover from because of this cause. */
   nodes: texts,
+  /** The kind of the running or unfinished change that the cause results from, such as `cluster patch`. */
+  change: optional(text),
 });
 
 export type ReadinessCause = ValueOf<typeof readinessCause>;

@@ -7,12 +7,7 @@ import {
   recentOutagesText,
   unfinishedChangeAdvice,
 } from '@holdfast/crm-status';
-import {
-  changeFinding,
-  collectFindings,
-  patchAdvice,
-  patchFinding,
-} from '@holdfast/findings/producers';
+import { changeFinding, collectFindings, withPatchAdvice } from '@holdfast/findings/producers';
 import type { Finding } from '@holdfast/ipc';
 import { forecastFailover } from '@holdfast/readiness';
 import { after, cibElementOf, settledCluster } from '@holdfast/readiness/test/support/settled.js';
@@ -56,12 +51,10 @@ async function screensOf(
   );
   const now = wallClockNow();
   const found = readClusterFromXml(daemon.cib, now);
-  const patch = patchFinding(reported);
   daemon.failover = {
     ...{ ...READY, state, nodes, unproven, isProven: false },
-    causes: causes.map((each) => ({
+    causes: withPatchAdvice(causes, reported, () => found).map((each) => ({
       ...each,
-      ...(patch && patchAdvice(found, patch, each)),
       by: null,
       sinceMs: 0,
     })),

@@ -4,7 +4,7 @@
  *
  * Each step is also safe while the handler is still running.
  */
-import { errorMessage, hasNodeStartedAlone, type Warning } from '@holdfast/agent';
+import { errorMessage, hasNodeStartedAlone, resourceIdentity, type Warning } from '@holdfast/agent';
 import { readNodeStates } from '@holdfast/agent/xml';
 import {
   type DrbdResource,
@@ -19,6 +19,7 @@ import {
 import {
   addOwnConstraint,
   awaitStoredConstraints,
+  type Constraints,
   createConstraint,
   deleteConstraint,
   mayHaveConstraints,
@@ -74,13 +75,23 @@ async function removeOwnConstraint(context: VolumeContext): Promise<void> {
       await deleteConstraint(context, constraints, kind);
 }
 
+/** Remembers that this node owns the constraint, until a monitor finds that it is no longer needed. */
 async function reviewConstraint(
   context: VolumeContext,
   resource: DrbdResource,
   status: DrbdStatus,
 ): Promise<void> {
-  if (await mayHaveConstraints(context)) await removeStaleConstraint(context, resource, status);
-  else await restoreConstraint(context, status);
+  const ownership = resourceIdentity<{ readonly isOwner: true }>(context, 'constraint');
+  const found = (await mayHaveConstraints(context)) ? await readConstraints(context) : undefined;
+  const owner = found?.owners.original ?? found?.owners.copy;
+  const isMissing =
+    owner === undefined &&
+    isWritingAlone(status) &&
+    ((await ownership.recall()) !== undefined || (await mayPeerSeemCurrent(context)));
+  if (isMissing) await restoreConstraint(context, resource);
+  else if (found !== undefined) await removeStaleConstraint(context, resource, status, found);
+  if (isMissing || owner === context.node) await ownership.remember({ isOwner: true });
+  else await ownership.forget();
 }
 
 /** Resumes I/O once the peer cannot be promoted. Returns the new status, or undefined if that is not proven yet. */
@@ -126,18 +137,31 @@ async function awaitHandler(context: LimitedContext, { name }: DrbdResource): Pr
   return pids.length > 0;
 }
 
+/** A primary that has lost its disk writes nothing alone, and its constraint would bar the only good copy. */
+function isWritingAlone(status: DrbdStatus): boolean {
+  const hasDisks = status.volumes.every(({ disk }) => disk === 'UpToDate');
+  return status.role === 'Primary' && hasDisks && !isDrbdConnected(status);
+}
+
+/** A peer that has disconnected in an orderly way has outdated its disk, and needs no constraint. */
+async function mayPeerSeemCurrent(context: VolumeContext): Promise<boolean> {
+  return (await hasNodeStartedAlone(context.attributes)) || isPeerPromotable(context);
+}
+
 /**
- * A primary can write alone without a constraint in two cases. The handler creates none when an administrator forces a
- * promotion, and the peer would return with a disk that is `UpToDate` too. The peer's unfence handler removes it
- * regardless of its owner, even if the connection has failed again since the resynchronization.
+ * The handler creates no constraint when an administrator forces a promotion. The unfence handler removes it regardless
+ * of its owner, even if the connection has failed again since the resynchronization, and the peer has no score yet.
  *
- * A primary that has lost its disk writes nothing alone, and its constraint would bar the only good copy.
+ * An administrator's deletion is undone too. It can only serve to promote the peer, for which this copy must be demoted
+ * anyway, and a secondary restores nothing.
  */
-async function restoreConstraint(context: VolumeContext, status: DrbdStatus): Promise<void> {
-  if (status.role !== 'Primary' || isDrbdConnected(status)) return;
-  if (status.volumes.some(({ disk }) => disk !== 'UpToDate')) return;
-  if ((await hasNodeStartedAlone(context.attributes)) || (await isPeerPromotable(context)))
-    await addOwnConstraint(context);
+async function restoreConstraint(context: VolumeContext, { name }: DrbdResource): Promise<void> {
+  const { node = 'NODE' } = context;
+  await addOwnConstraint(context);
+  context.log(
+    'warning',
+    `created the missing fence-peer constraint, because ${node} writes to ${name} alone, and promoting its peer would lose these writes; to give them up, run crm --wait node standby ${node} before you delete the constraint`,
+  );
 }
 
 /** Of two suspended primaries, the one with the guest should continue, unless its node is gone. */
@@ -159,8 +183,8 @@ async function removeStaleConstraint(
   context: VolumeContext,
   resource: DrbdResource,
   status: DrbdStatus,
+  constraints: Constraints,
 ): Promise<void> {
-  const constraints = await readConstraints(context);
   const { original, copy } = constraints.owners;
   if (original === context.node && isDrbdUpToDate(status)) {
     await createConstraint(context, constraints, 'copy');

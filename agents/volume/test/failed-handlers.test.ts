@@ -63,6 +63,45 @@ testEachVersion(
 );
 
 testEachVersion(
+  'a known constraint is restored before the peer has a score, but only on a primary',
+  async (t, version) => {
+    const node = primary(version, { constraints: constraint(ORIGINAL, 'haone') });
+    node.drbd.cutLink();
+    await node.monitor();
+    node.setConstraints('');
+    await node.perform('monitor', {});
+    t.same(node.constraints(), [], 'a probe, which also runs in maintenance mode');
+    await node.monitor();
+    await node.monitor();
+    t.same(node.constraints(), [ORIGINAL]);
+    const logged = JSON.stringify(node.host.logged).match(/alone[^"]*node standby haone/g);
+    t.equal(logged?.length, 1, 'the log gives the reason and the override once');
+    node.drbd.drbdadm('haone', 'secondary');
+    node.setConstraints('');
+    await node.monitor();
+    t.same(node.constraints(), []);
+  },
+);
+
+testEachVersion('a constraint that was removed in sync is forgotten', async (t, version) => {
+  const node = primary(version, { constraints: constraint(ORIGINAL, 'haone') });
+  await node.monitor();
+  await node.monitor();
+  node.drbd.drbdadm('hatwo', 'down');
+  await node.monitor();
+  t.same(node.constraints(), []);
+});
+
+testEachVersion("a similar resource's constraint does not count", async (t, version) => {
+  const other = 'drbd-fence-by-handler-r0-logs-logs';
+  const node = primary(version, { constraints: constraint(other, 'haone') });
+  node.host.nodeAttributes.set('master-disk', new Map([['hatwo', '1000']]));
+  node.drbd.cutLink();
+  await node.monitor();
+  t.same(node.constraints(), [other, ORIGINAL]);
+});
+
+testEachVersion(
   'a disconnected primary without a disk does not bar its peer',
   async (t, version) => {
     const node = primary(version);

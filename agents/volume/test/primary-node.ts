@@ -32,6 +32,7 @@ type PrimaryNode = {
   beforeCibadmin: Hook;
   readonly monitor: () => Promise<Performed>;
   readonly setPeer: (state: keyof typeof PEER_STATES) => void;
+  readonly setConstraints: (xml: string) => void;
   readonly suspend: (...causes: readonly Cause[]) => void;
   readonly isSuspended: () => boolean | undefined;
   readonly constraints: () => readonly string[];
@@ -78,6 +79,11 @@ export function primary(
     setPeer: (state: keyof typeof PEER_STATES): void => {
       const status = `<status><node_state id="2" uname="hatwo" ${PEER_STATES[state]}/></status>`;
       cluster.cib = changeChild(cluster.cib, 'status', () => xmlOf(status));
+    },
+    setConstraints: (xml) => {
+      cluster.cib = changeChild(cluster.cib, 'configuration', (configuration) =>
+        changeChild(configuration, 'constraints', () => xmlOf(`<constraints>${xml}</constraints>`)),
+      );
     },
     suspend: (...given: readonly Cause[]): void => {
       causes = given;

@@ -2,7 +2,15 @@
 import assert from 'node:assert/strict';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { KERNEL_WAIT, untilPairOnline } from '@holdfast/harness/systemd-hosts.js';
-import { CUT_REPLICATION, log, MEND_NETWORK, query, untilDrbd, untilInSync } from './drbd.ts';
+import {
+  CONSTRAINTS,
+  CUT_REPLICATION,
+  log,
+  MEND_NETWORK,
+  query,
+  untilDrbd,
+  untilInSync,
+} from './drbd.ts';
 import { TILL_DIRECTORY } from './setup/templates.ts';
 import { crm, type Scenario } from './till-pair.ts';
 
@@ -33,6 +41,36 @@ export const outdatedCopyWaits: Scenario = async ({ customer, primary, standby }
   assert.doesNotMatch(await standby.must('dmesg'), /role\( Secondary -> Primary/);
   await standby.must(MEND_NETWORK);
   return { service: 'restarted', mayBeFenced: [primary] };
+};
+
+/** The customer stays away, because the administrator gives up the primary's last writes. */
+export const constraintIsOverridden: Scenario = async ({ hosts, customer, primary, standby }) => {
+  const remove = `crm --force configure delete ${FENCE_CONSTRAINT}`;
+  const file = `${TILL_DIRECTORY}/written-alone`;
+  customer.stop();
+  await standby.must(CUT_REPLICATION);
+  await untilDrbd(primary, / ro:Primary\/Unknown \S+ C r/);
+  await primary.must(`hostname >${file}; sync ${file}; ${remove}`);
+  await primary.until(CONSTRAINTS, new RegExp(`${FENCE_CONSTRAINT}[^]*value="${primary.name}"`));
+  log(await primary.until(`journalctl -u holdfast | grep 'node standby ${primary.name} before'`));
+
+  await primary.must(`crm --wait maintenance on; ${remove}`);
+  // This is longer than the interval of the monitor.
+  assert.doesNotMatch(await primary.must(`sleep 15; ${CONSTRAINTS}`), /drbd-fence/);
+  await primary.must('crm --wait maintenance off');
+  await primary.until(CONSTRAINTS, /drbd-fence/);
+  log('the constraint has returned after the maintenance');
+
+  await primary.must(`crm --force --wait node standby ${primary.name}; ${remove}`);
+  await standby.until(`mountpoint ${TILL_DIRECTORY}`);
+  assert.match(await standby.must(CONSTRAINTS), new RegExp(`value="${standby.name}"`));
+  log(`${standby.name} has been promoted`);
+  await standby.must(`test ! -e ${file}; ${MEND_NETWORK}`);
+  await standby.must(`crm --wait node online ${primary.name}`);
+  await standby.until('crm volume status shop || :', /SPLIT BRAIN/);
+  await crm(standby, `volume resolve shop --keep ${standby.name} --yes`);
+  await untilInSync(hosts);
+  return { service: 'moved' };
 };
 
 /** Without any fencing, a partition produces two primaries. The customer could reach either, so it stays away. */

@@ -61,5 +61,9 @@ await runKernelRows({
       spendsHosts: SPENDING.has(scenario),
     })),
     { name: 'the pair moves to another subnet', act: site.pairIsRenumbered, spendsHosts: true },
+    {
+      name: 'a deleted fence-peer constraint returns, unless the primary is in standby',
+      act: (hosts) => underCustomer(hosts, link.constraintIsOverridden),
+    },
   ],
 });

@@ -9,12 +9,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, fail, monotonicNow, ok, type Result } from '@holdfast/base';
 import { type Client, connect, socketPath } from '@holdfast/ipc';
-import {
-  type DrbdConfig,
-  FENCE_PEER_EXIT,
-  FENCE_PEER_FAILED,
-  findFencePeerRefusal,
-} from '@holdfast/simulated-drbd';
+import { decideFencePeer, type DrbdConfig, FENCE_PEER_FAILED } from '@holdfast/simulated-drbd';
 import { constraintChange, findFenceConstraint, isConfirmedOff } from './constraint.ts';
 import { readDrbdNodeStatus } from './files.ts';
 
@@ -84,7 +79,7 @@ export class Handlers {
    * otherwise fence this node and be promoted without ever seeing the constraint.
    */
   async #addConstraint(client: Client): Promise<Result<number, string>> {
-    const { config, log } = this.#context;
+    const { root, config, log } = this.#context;
     const found = await findFenceConstraint(client, config.resource);
     if (!found.ok) return found;
     const constraint = found.value;
@@ -92,28 +87,27 @@ export class Handlers {
       log(`fence-peer failed: no clone in the cluster has drbd_resource=${config.resource}`);
       return ok(FENCE_PEER_FAILED);
     }
-    const isPeerMember = !(await isConfirmedOff(client, config.peer.name));
-    const refusal = this.#findRefusal(constraint.id, constraint.node, isPeerMember);
-    if (refusal !== undefined) return ok(refusal);
+    const isPeerOff = await isConfirmedOff(client, config.peer.name);
+    const { code, isFenced } = decideFencePeer({
+      disk: readDrbdNodeStatus(root)?.disk ?? 'UpToDate',
+      constraint: this.#ownerOf(constraint.node),
+      isPeerMember: !isPeerOff,
+    });
+    if (code === FENCE_PEER_FAILED)
+      log(`fence-peer failed: ${constraint.id} allows only ${constraint.node} to be promoted`);
+    if (!isFenced) return ok(code);
     const change = constraintChange(constraint, config.local.name);
     const receipt = await client.call('cib.change', { ...change, words: 'simulated-fence-peer' });
     if (!receipt.ok) return fail(receipt.fault.message);
-    if (receipt.value.storedOn.includes(config.peer.name)) return ok(FENCE_PEER_EXIT.outdated);
     // With resume-policy=always, a change on a lone node is never reported as durable.
-    if (receipt.value.durable || (await isConfirmedOff(client, config.peer.name)))
-      return ok(FENCE_PEER_EXIT.fenced);
+    const { storedOn, durable } = receipt.value;
+    if (storedOn.includes(config.peer.name) || durable || isPeerOff) return ok(code);
     return fail(`${config.peer.name} is neither a member nor confirmed off`);
   }
 
-  #findRefusal(id: string, allowed: string | undefined, isPeerMember: boolean): number | undefined {
-    const { root, config, log } = this.#context;
-    const { disk = 'UpToDate' } = readDrbdNodeStatus(root) ?? {};
-    if (allowed === undefined)
-      return findFencePeerRefusal({ disk, constraint: 'none', isPeerMember });
-    const constraint = allowed === config.local.name ? 'own' : 'peer';
-    if (constraint === 'peer')
-      log(`fence-peer failed: ${id} allows only ${allowed} to be promoted`);
-    return findFencePeerRefusal({ disk, constraint, isPeerMember });
+  #ownerOf(allowed: string | undefined): 'none' | 'own' | 'peer' {
+    if (allowed === undefined) return 'none';
+    return allowed === this.#context.config.local.name ? 'own' : 'peer';
   }
 
   async #removeConstraint(client: Client): Promise<Result<number, string>> {

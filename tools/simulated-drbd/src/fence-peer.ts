@@ -12,13 +12,21 @@ export type FencePeerFacts = {
 
 export const FENCE_PEER_FAILED = 1;
 
-/** Returns the exit code with which the handler gives up, or undefined if it places or keeps its constraint. */
-export function findFencePeerRefusal({
+export type FencePeerDecision = {
+  readonly code: number;
+  /** Whether the handler places or keeps its constraint. Otherwise, it gives up. */
+  readonly isFenced: boolean;
+};
+
+export function decideFencePeer({
   disk,
   constraint,
   isPeerMember,
-}: FencePeerFacts): number | undefined {
-  if (constraint === 'peer') return FENCE_PEER_FAILED;
-  const isInDoubt = constraint === 'none' && disk !== 'UpToDate' && !isPeerMember;
-  return isInDoubt ? FENCE_PEER_EXIT.unreachable : undefined;
+}: FencePeerFacts): FencePeerDecision {
+  const { outdated, fenced, unreachable } = FENCE_PEER_EXIT;
+  if (constraint === 'peer') return { code: FENCE_PEER_FAILED, isFenced: false };
+  if (constraint === 'own' || isPeerMember) return { code: outdated, isFenced: true };
+  return disk === 'UpToDate'
+    ? { code: fenced, isFenced: true }
+    : { code: unreachable, isFenced: false };
 }

@@ -1,4 +1,4 @@
-export { FENCE_PEER_FAILED, findFencePeerRefusal } from './fence-peer.ts';
+export { decideFencePeer, FENCE_PEER_FAILED } from './fence-peer.ts';
 export { FENCE_PEER_EXIT } from './fencing.ts';
 export { synchronizedMetadata } from './generations.ts';
 export { nextDrbdDeadline, stepDrbd } from './machine.ts';

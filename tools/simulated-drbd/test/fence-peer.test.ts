@@ -4,8 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import t from 'tap';
-import { type FencePeerFacts, findFencePeerRefusal } from '#src/fence-peer.js';
-import { FENCE_PEER_EXIT } from '#src/fencing.js';
+import { decideFencePeer, type FencePeerFacts } from '#src/fence-peer.js';
 
 type Case = Omit<FencePeerFacts, 'isPeerMember'> & {
   readonly event: string;
@@ -19,17 +18,15 @@ const { cases } = JSON.parse(
   readFileSync(new URL('../test/handlers-8.4.json', import.meta.url), 'utf8'),
 ) as { readonly cases: readonly Case[] };
 
-void t.test('the model gives up exactly when the real handler does', (t) => {
+void t.test('the model has the exit code and the constraint of the real handler', (t) => {
   const calls = cases.filter(({ handler }) => handler === 'fence-peer');
   t.ok(calls.length > 0);
   for (const call of calls) {
     const { event, peer, constraint, code, constraintAfter } = call;
-    const refusal = findFencePeerRefusal({ ...call, isPeerMember: peer === 'member' });
-    // DRBD treats these two codes alike.
-    const isSuccess = code === FENCE_PEER_EXIT.outdated || code === FENCE_PEER_EXIT.fenced;
+    const decision = decideFencePeer({ ...call, isPeerMember: peer === 'member' });
     t.same(
-      refusal === undefined ? ['success', 'own'] : [refusal, constraint],
-      [isSuccess ? 'success' : code, constraintAfter],
+      [decision.code, decision.isFenced ? 'own' : constraint],
+      [code, constraintAfter],
       `${event}; peer: ${peer}; constraint: ${constraint}`,
     );
   }

@@ -35,6 +35,9 @@ const POWER_LOSS_WHILE_ALONE: readonly Step[] = [
   { atMs: 5000, kind: 'unplug', node: '@owner', forMs: 29_000 },
 ];
 
+/** No monitor runs between the fault and the promotion, so `false-score` cannot end the run before a write is lost. */
+const UNMONITORED = { monitorS: 120 };
+
 /** Returns the first violation's check, and the number of nodes on which the volume was promoted. */
 function outcomeOf(played: Scenario): readonly [string | undefined, number] {
   const nodes = new Set<string>();
@@ -50,22 +53,22 @@ void t.test('a failover loses a write only if it was acknowledged early', (t) =>
     POWER_LOSS.map((step) => ({ ...step, atMs: step.atMs + 113 * index })),
   );
   for (const cut of cuts) t.same(outcomeOf(scenario(cut)), [undefined, 2]);
-  const checks = cuts.map(
-    (cut) => outcomeOf(scenario(cut, { injectedBug: 'acknowledge-early' }))[0],
-  );
-  t.same(
-    new Set(checks.filter((check) => check !== undefined)),
-    new Set(['writes-lost', 'false-score']),
-  );
+  // The later moments hit a write in transit. Each of these runs promotes the copy that lacks it.
+  for (const cut of cuts.slice(-2))
+    t.same(outcomeOf(scenario(cut, { ...UNMONITORED, injectedBug: 'acknowledge-early' })), [
+      'writes-lost',
+      2,
+    ]);
   t.end();
 });
 
-void t.test('an outdated replica is promotable only if the fence-peer handler is skipped', (t) => {
-  t.same(outcomeOf(scenario(POWER_LOSS_WHILE_ALONE)), [undefined, 1]);
-  t.same(outcomeOf(scenario(POWER_LOSS_WHILE_ALONE, { injectedBug: 'promote-outdated' })), [
-    'false-score',
-    1,
-  ]);
+void t.test('an outdated replica is promoted only if the fence-peer handler is skipped', (t) => {
+  const outcomeWith = (design: Partial<ResourceDesign>): ReturnType<typeof outcomeOf> =>
+    outcomeOf(scenario(POWER_LOSS_WHILE_ALONE, design));
+  t.same(outcomeWith({}), [undefined, 1]);
+  t.same(outcomeWith(UNMONITORED), [undefined, 1]);
+  t.same(outcomeWith({ injectedBug: 'promote-outdated' }), ['false-score', 1]);
+  t.same(outcomeWith({ ...UNMONITORED, injectedBug: 'promote-outdated' }), ['writes-lost', 2]);
   t.end();
 });
 
@@ -129,6 +132,28 @@ void t.test('with failing handlers, a failover is blocked only while the peer is
   };
   t.same(failover(12_000), [undefined, 1]);
   t.same(failover(30_000), [undefined, 2]);
+  t.end();
+});
+
+void t.test('the agent restores a constraint that the unfence handler removes too late', (t) => {
+  // The standby's handler waits for its daemon until the link has failed again.
+  const played = scenario([
+    { atMs: 0, kind: 'cut-replication', forMs: 10_000 },
+    { atMs: 9000, kind: 'stall', node: 'hatwo', forMs: 15_000 },
+    { atMs: 10_300, kind: 'cut-replication', forMs: 60_000 },
+    { atMs: 40_000, kind: 'unplug', node: '@owner', forMs: 80_000 },
+  ]);
+  const slow = { ...played, cluster: { ...played.cluster, tokenMs: 20_000 } };
+  const milestone = /constraint too late|created the missing fence-peer constraint/;
+  const promoted = new Set<string>();
+  const { world, violation } = simulate(slow, (observed) => {
+    observed.on('service-promoted', ({ node }) => promoted.add(node));
+  });
+  t.same(
+    world.history.events.flatMap(({ text }) => milestone.exec(text) ?? []),
+    ['constraint too late', 'created the missing fence-peer constraint'],
+  );
+  t.same([violation, promoted.size], [undefined, 1]);
   t.end();
 });
 

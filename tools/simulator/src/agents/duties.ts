@@ -37,13 +37,15 @@ export const RUNNING_CODES: readonly number[] = [
   ...[OCF.ok, OCF.promoted, OCF.degraded, OCF.promotedDegraded],
 ];
 
+type Holder = Pick<Host, 'daemon'> & { readonly name: string };
+
 /** Returns the value that the host's daemon has for one of its own transient attributes. */
-export function ownAttribute({ daemon, name }: Host, attribute: string): string | undefined {
+export function ownAttribute({ daemon, name }: Holder, attribute: string): string | undefined {
   const all = daemon === undefined ? [] : attributeRecords(attributesHere(daemon.node.controller));
   return all.find((each) => each.name === attribute)?.values[name];
 }
 
-export function hasPromotionScore(host: Host, resource: string): boolean {
+export function hasPromotionScore(host: Holder, resource: string): boolean {
   return Number(ownAttribute(host, `master-${resource}`)) > 0;
 }
 

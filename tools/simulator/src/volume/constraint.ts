@@ -40,13 +40,8 @@ export function createWords(
   return ['--create', '--scope', 'constraints', '--xml-text', formatXml(constraint)];
 }
 
-export function deleteWords(
-  kind: ConstraintKind,
-  design: ResourceDesign,
-  node: string,
-): readonly string[] {
-  const id = idOf(design, kind);
-  return ['--delete', '--xpath', `//rsc_location[@id='${id}'][.//expression[@value='${node}']]`];
+export function deleteWords(kind: ConstraintKind, design: ResourceDesign): readonly string[] {
+  return ['--delete', '--xpath', `//rsc_location[@id='${idOf(design, kind)}']`];
 }
 
 /** Returns the only node that may be promoted, or undefined if the host's daemon has no such constraint. */

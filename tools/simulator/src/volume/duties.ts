@@ -3,7 +3,8 @@
  *
  * - `false-score`, `missing-score`: a copy that the cluster may promote has every acknowledged write and a usable disk,
  *   and a copy that is in sync has a score.
- * - `unrecorded-write`: a lost disk is recorded on both nodes, and the kernel has the fencing policy.
+ * - `unrecorded-write`: a lost disk is recorded on both nodes, the kernel has the fencing policy, and a primary that
+ *   writes alone restores a missing constraint.
  * - `stale-record`: a copy that is in sync keeps no constraint and no record or report of a failed disk.
  * - `writes-blocked`: I/O is resumed once the peer is a member or confirmed down.
  */
@@ -50,6 +51,11 @@ function isHealthy({ own }: Copy): boolean {
   return own.isInSync() && own.condition === 'healthy' && own.status()?.io.upperPending === 0;
 }
 
+function isLonePrimary({ own }: Copy): boolean {
+  const { role, disk, peerRole } = own.status() ?? {};
+  return role === 'Primary' && disk === 'UpToDate' && peerRole === 'Unknown';
+}
+
 function hasHandler({ own }: Copy): boolean {
   return own.conf.hasHandler('fence') && own.conf.policy() !== 'dont-care' && !own.past.isRenamed;
 }
@@ -89,6 +95,17 @@ const DUTIES: readonly Duty<Copy>[] = [
   },
   {
     checker: 'unrecorded-write',
+    omission: 'writes alone without a constraint although its peer has a promotion score',
+    applies: (copy: Copy): boolean => {
+      const { host, own } = copy;
+      const isWriting = isLonePrimary(copy) && own.status()?.isSuspended === false;
+      const peer = { daemon: host.daemon, name: own.peer };
+      return isWriting && hasHandler(copy) && hasPromotionScore(peer, own.design.id);
+    },
+    isDone: (copy) => ownerOf(copy) !== undefined,
+  },
+  {
+    checker: 'unrecorded-write',
     omission: 'does not record that its disk is lost',
     monitors: 2,
     applies: ({ own }) => own.status()?.disk === 'Diskless',
@@ -123,10 +140,8 @@ const DUTIES: readonly Duty<Copy>[] = [
     omission: 'does not resume I/O although the state of its peer is known',
     monitors: 2,
     applies: (copy: Copy): boolean => {
-      const { role, disk, peerRole } = copy.own.status() ?? {};
-      const isAlone = role === 'Primary' && disk === 'UpToDate' && peerRole === 'Unknown';
       const isKnown = peerState(copy.host, copy.own.peer) !== undefined;
-      return isAlone && isKnown && hasHandler(copy) && !copy.own.files.has(YIELD_PATH);
+      return isLonePrimary(copy) && isKnown && hasHandler(copy) && !copy.own.files.has(YIELD_PATH);
     },
     isDone: ({ own }) => own.status()?.isSuspended !== true,
   },

@@ -1,14 +1,10 @@
 /**
  * A model of the fence-peer and unfence-peer handlers. They run one at a time. Like LINBIT's, the fence-peer handler
  * checks the state of the peer, runs `cibadmin` once, and takes its success as proof that the peer cannot be promoted.
+ * Both remove the constraint, regardless of its owner, if they find the copies in sync.
  */
 import type { Prng } from '@holdfast/base';
-import {
-  type DiskState,
-  FENCE_PEER_EXIT,
-  FENCE_PEER_FAILED,
-  findFencePeerRefusal,
-} from '@holdfast/simulated-drbd';
+import { decideFencePeer, type DiskState, FENCE_PEER_FAILED } from '@holdfast/simulated-drbd';
 import { between, type Host } from '@holdfast/world';
 import type { ResourceDesign } from '../scenario/scenario.ts';
 import type { Cibadmin } from '../agents/cibadmin.ts';
@@ -28,6 +24,9 @@ type HandlerParts = {
   /** Returns true if drbd.conf has a working handler of this name for the resource. */
   readonly isConfigured: (name: 'fence' | 'unfence') => boolean;
   readonly isLonePrimary: () => boolean;
+  readonly isInSync: () => boolean;
+  /** Called after an attempt to remove the constraint. */
+  readonly onUnfenced: () => void;
   readonly readDisk: () => DiskState;
   readonly random: Prng;
 };
@@ -62,55 +61,66 @@ export class Handlers {
     this.#enqueue((end) => {
       const deadline = host.now() + HANDLER_TIMEOUT_MS;
       this.isFencing = true;
+      // A primary cannot be promoted without its peer if the handler always fails, so only a running one is affected.
+      const isRunning = host.services.get(design.id)?.isPromoted === true;
+      const isBroken = (design.failingHandlers === true && isRunning) || !isConfigured('fence');
       const exit: Exit = (code) => {
         this.isFencing = false;
-        end();
+        if (isBroken) end();
+        else this.#removeConstraintIfInSync(end);
         onExit(code);
       };
       const poll = (): void => {
         const state = peerState(host, peer);
         if (!isNeeded() || host.now() >= deadline) exit(FENCE_PEER_FAILED);
         else if (state === undefined) host.later(POLL_MS, poll);
-        else this.#addConstraint(state === 'member' ? 'outdated' : 'fenced', isNeeded, exit);
+        else this.#addConstraint(state === 'member', isNeeded, exit);
       };
-      // A primary cannot be promoted without its peer if the handler always fails, so only a running one is affected.
-      const isRunning = host.services.get(design.id)?.isPromoted === true;
-      if ((design.failingHandlers === true && isRunning) || !isConfigured('fence'))
-        exit(FENCE_PEER_FAILED);
+      if (isBroken) exit(FENCE_PEER_FAILED);
       else poll();
     });
   }
 
-  unfencePeer(isNeeded: () => boolean): void {
-    const { host, design, cibadmin, isConfigured } = this.#parts;
+  unfencePeer(): void {
+    const { design, isConfigured } = this.#parts;
     this.#enqueue((end) => {
-      const fails = design.failingHandlers === true || !isConfigured('unfence');
-      if (fails || allowedNode(this.#parts, 'original') !== host.name) end();
-      else cibadmin.run(deleteWords('original', design, host.name), isNeeded, end);
+      if (design.failingHandlers === true || !isConfigured('unfence')) end();
+      else this.#removeConstraintIfInSync(end);
     });
   }
 
-  #addConstraint(success: 'outdated' | 'fenced', isNeeded: () => boolean, exit: Exit): void {
+  /** The removal continues even if the connection fails again. */
+  #removeConstraintIfInSync(end: () => void): void {
+    const { host, design, cibadmin, random, isInSync, onUnfenced } = this.#parts;
+    const onEnd = (): void => {
+      onUnfenced();
+      end();
+    };
+    if (!isInSync() || allowedNode(this.#parts, 'original') === undefined) end();
+    else
+      host.later(between(random, 1, 100), () => {
+        cibadmin.run(deleteWords('original', design), () => true, onEnd);
+      });
+  }
+
+  #addConstraint(isPeerMember: boolean, isNeeded: () => boolean, exit: Exit): void {
     const { host, peer, design, cibadmin, random, readDisk } = this.#parts;
     const allowed = allowedNode(this.#parts, 'original');
     const isNew = allowed === undefined;
+    const owner = allowed === host.name ? 'own' : 'peer';
+    const constraint = isNew ? 'none' : owner;
+    const { code, isFenced } = decideFencePeer({ disk: readDisk(), constraint, isPeerMember });
     // An existing constraint may be left from an attempt whose change is not durable.
     const words = isNew ? createWords('original', design, host.name) : ['--bump'];
     const onEnd = (isSuccess: boolean): void => {
       const isProven = isSuccess && (isNew || peerState(host, peer) !== undefined);
-      exit(isProven ? FENCE_PEER_EXIT[success] : FENCE_PEER_FAILED);
+      exit(isProven ? code : FENCE_PEER_FAILED);
     };
-    const owner = allowed === host.name ? 'own' : 'peer';
-    const refusal = findFencePeerRefusal({
-      disk: readDisk(),
-      constraint: isNew ? 'none' : owner,
-      isPeerMember: success === 'outdated',
-    });
-    if (refusal !== undefined) exit(refusal);
-    else
+    if (isFenced)
       host.later(between(random, 1, 100), () => {
         cibadmin.run(words, isNeeded, onEnd);
       });
+    else exit(code);
   }
 
   #enqueue(handler: (end: () => void) => void): void {

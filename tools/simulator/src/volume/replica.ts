@@ -40,6 +40,8 @@ export type ReplicaParts = {
   readonly onRefusal: () => void;
   /** Called when DRBD reads a drbd.conf from which an administrator has removed the fencing policy. */
   readonly onUnguarded: () => void;
+  /** Called after a handler has tried to remove the constraint. */
+  readonly onUnfenced: () => void;
 };
 
 type Caller = (result: CommandResult) => void;
@@ -50,7 +52,6 @@ type Kernel = {
   readonly alarm: Alarm;
   readonly handlers: Handlers;
   readonly callers: Map<number, Caller>;
-  wasInSync: boolean;
 };
 
 export class Replica {
@@ -214,16 +215,18 @@ export class Replica {
       files: this.files,
       isConfigured: (name) => !this.past.isRenamed && this.conf.hasHandler(name),
       isLonePrimary: () => state.role === 'Primary' && state.peerRole === 'Unknown',
+      isInSync: () => isInSync(state),
       readDisk: () => state.disk,
       random: this.#random,
     });
-    return { state, alarm, handlers, callers: new Map(), wasInSync: false };
+    return { state, alarm, handlers, callers: new Map() };
   }
 
   #step(input: DrbdInput): void {
     const kernel = this.#kernel;
     const { state } = kernel;
     const wasConnecting = state.connection === 'WFReportParams';
+    const wasSource = state.connection === 'SyncSource';
     const effects = stepDrbd(state, input, this.host.now());
     checkDrbdInvariants(state);
     this.past.note(state);
@@ -233,8 +236,8 @@ export class Replica {
     const isFinal = this.design.allowsMigration !== true || state.hasDiverged;
     if (wasConnecting && isFinal && state.disk !== 'Diskless' && state.connection === 'StandAlone')
       this.#parts.onRefusal();
-    if (isInSync(state) && !kernel.wasInSync) kernel.handlers.unfencePeer(() => isInSync(state));
-    kernel.wasInSync = isInSync(state);
+    // The unfence handler runs on the source with DRBD 9, and as `after-resync-target` with 8.4.
+    if (state.config.version === 9 && wasSource && isInSync(state)) kernel.handlers.unfencePeer();
     kernel.alarm.set(nextDrbdDeadline(state), this.host.now());
   }
 
@@ -284,7 +287,7 @@ export class Replica {
         );
         return;
       case 'after-resync-target':
-        // This handler is not configured, because the node that has added the constraint removes it.
+        if (state.config.version !== 9) handlers.unfencePeer();
         return;
       case 'log':
         this.host.log(`DRBD: ${effect.text}`);

@@ -71,7 +71,9 @@ export class Volume {
       const onRefusal = (): void => {
         this.#onSplitBrain(host.name);
       };
-      return new Replica({ world, host, peer, design, metadata, send, onRefusal, onUnguarded });
+      const onUnfenced = this.#waiveLateRemoval.bind(this, peer);
+      const callbacks = { send, onRefusal, onUnguarded, onUnfenced };
+      return new Replica({ world, host, peer, design, metadata, ...callbacks });
     });
     this.writer = new Writer(world, this.replicas, user);
     if (design.hasDiskSteps === true) this.writer.onWrite = this.#checkConstraint.bind(this);
@@ -117,12 +119,7 @@ export class Volume {
       });
     };
     if (allowedNode(replica, 'original') !== replica.peer) force();
-    else
-      replica.cibadmin.run(
-        deleteWords('original', replica.design, replica.peer),
-        () => true,
-        force,
-      );
+    else replica.cibadmin.run(deleteWords('original', replica.design), () => true, force);
   }
 
   /** Checks that the primary has every write that was ever acknowledged. */
@@ -207,6 +204,18 @@ export class Volume {
         'one-quorum',
         'both copies were lost after an unrecorded disk failure',
       );
+  }
+
+  /** The manual names this risk too. A duty of the monitor checks that the constraint is restored. */
+  #waiveLateRemoval(owner: string): void {
+    const replica = this.replicaOn(owner);
+    const { role, peerRole, isSuspended } = replica.status() ?? {};
+    const isAlone = role === 'Primary' && peerRole === 'Unknown';
+    const reliesOnConstraint = isAlone && (isSuspended === false || replica.isFencing());
+    const remover = this.replicaOn(replica.peer);
+    const allowed = allowedNode(remover, 'original') ?? allowedNode(remover, 'copy');
+    if (reliesOnConstraint && allowed === undefined)
+      this.#parts.waivers.waive('one-quorum', 'the unfence handler removed a constraint too late');
   }
 
   #dutiesOf(own: Replica): Duties<Copy> {

@@ -9,7 +9,7 @@ import type { Contender } from './contenders.ts';
 
 const PROGRAM = join(CHECKOUT, 'test/acceptance/patroni/client.py');
 /** About two seconds of commits. A second pause within them counts as well. */
-const STEADY_COMMITS = 35;
+const STEADY_COMMITS = 85;
 
 type Commit = { readonly name: string; readonly atMs: number; readonly number: string };
 

@@ -53,6 +53,7 @@ export type FakeDaemon = {
   /** If undefined, the findings are derived from the other fields. */
   findings?: Methods['cluster.findings']['result']['findings'];
   failover?: Methods['cluster.readiness']['result'];
+  preflight?: Result<Methods['resource.preflight']['result'], RpcFault>;
   cost?: Methods['node.forecast']['result'];
   /** Whether the ring is encrypted, so that it can distribute secrets. */
   takesSecrets: boolean;
@@ -186,6 +187,7 @@ function answersOf(daemon: FakeDaemon): Answers {
   };
   return {
     'cib.query': () => ok({ xml: formatXml(daemon.cib), version: version() }),
+    'resource.preflight': () => daemon.preflight ?? ok({ records: [], unanswered: [] }),
     'cib.confirm': () => {
       if (daemon.isUnconfirmed) return accept();
       return ok({ version: version(), storedOn: [], durable: true, warnings: [] });

@@ -7,7 +7,6 @@ import { withAcceptance } from '@holdfast/findings/producers';
 import { type ClusterHost, findClusterHosts } from '../../../host/cluster-hosts.ts';
 import { readStatusWithFindings } from '../../../core/status.ts';
 import {
-  callDaemonFromShell,
   type CrmShell,
   SHELL_EXIT_FAILED,
   SHELL_EXIT_OK,
@@ -15,6 +14,7 @@ import {
 } from '../../../core/shell.ts';
 import { collectHealthFacts, type NodeHealthFacts } from './facts.ts';
 import { compareNodes, healthFindings, withEachChangeOnce } from './findings.ts';
+import { repeatTests } from './repeat-tests.ts';
 import { healthText } from './text.ts';
 import { runOnMember } from '../../../host/member-command.ts';
 
@@ -33,12 +33,12 @@ export async function checkClusterHealth(
     others.map(async (host) => ({ host, answer: await askNode(shell, host) })),
   );
   const asked = answers.flatMap(({ answer }) => (answer.ok ? [answer.value] : []));
-  // These requests bring the warnings about systemd units and the readiness up to date.
-  await callDaemonFromShell(shell, 'agent.units', {});
-  await callDaemonFromShell(shell, 'resource.preflight', {});
+  const peers = asked.map(({ facts }) => facts);
+  const { examined, findings: untested } = await repeatTests(shell, peers);
   const { found, failover, findings: listed } = await readOwnStatus(shell, self);
-  const nodes = [await collectHealthFacts(shell, self, listed), ...asked.map(({ facts }) => facts)];
+  const nodes = [{ ...(await collectHealthFacts(shell, self, listed)), examined }, ...peers];
   const all = [
+    ...untested,
     ...(hosts.ok ? [] : [newFinding('conf-unreadable', hosts.fault)]),
     ...answers.flatMap(({ host, answer }) =>
       answer.ok

@@ -29,6 +29,8 @@ export type NodeHealthFacts = HostFacts & {
   /** Checksums of the corosync.conf sections and of the key, by name. */
   readonly digests: Readonly<Record<string, string>>;
   readonly hasWatchdog: boolean;
+  /** The members on which this node's check has repeated the tests. */
+  readonly examined?: readonly string[];
 };
 
 export async function collectHealthFacts(

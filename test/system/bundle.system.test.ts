@@ -165,6 +165,13 @@ void t.test(
     };
     t.match(inTerminal(200), /\* Last updated: .* on .*/);
     t.notMatch(inTerminal(40), /^.{41,}$/m, 'the output fits the terminal width');
+    run('sbin/crm', ['--wait', 'configure', 'location', 'nowhere', 'service', '-inf:', 'one']);
+    for (const words of [['status'], ['status', 'full']])
+      await eventuallyValue(
+        `the daemon explains an outage as the shell does, in ${words.join(' ')}`,
+        () => [run('bin/crm-status', words), runShell(words)].map(untimed),
+        ([own = '', shell]) => own === shell && own.includes('Fix: crm configure delete nowhere'),
+      );
     t.equal(await stopProcess(daemon, 'SIGTERM'), 0);
     for (const words of [['status'], ['configure', 'show']])
       t.same(

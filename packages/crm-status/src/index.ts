@@ -21,6 +21,8 @@ export {
   isStatusNodeWrong,
   liveDownServices,
   borrowerOf,
+  neededProblemDetails,
+  type ProblemDetails,
   showsStatusProblems,
   type StatusProblem,
 } from './problem-detection.ts';
@@ -82,3 +84,6 @@ export { incidentText, serviceNames } from './services/incident-text.ts';
 export { serviceOverview } from './services/overview.ts';
 export { type ServiceState, serviceStates } from './services/state.ts';
 export { outagesText, recentOutagesText } from './services/table.ts';
+export { type HostInterface, LIST_INTERFACES, parseHostInterfaces } from './host-interfaces.ts';
+export { quorumLines } from './quorum-text.ts';
+export { clockText, momentText } from './time-text.ts';

@@ -1,7 +1,8 @@
 /** The type of an explained problem, and the conditions that findings and their explanations share. */
 import { silentMembers } from '@holdfast/findings';
-import type { ClusterStatus } from '@holdfast/ipc';
+import type { ClusterStatus, QuorumDeviceRecord, RpcStopProgress } from '@holdfast/ipc';
 import { type Cluster, type ClusterNode, type DownService, downServices } from '@holdfast/status';
+import type { HostInterface } from './host-interfaces.ts';
 import type { CrmStatusView } from './status-view.ts';
 
 export type StatusProblem = {
@@ -18,6 +19,29 @@ export type StatusProblem = {
   /** Alternative fixes. */
   readonly alternatives?: readonly string[];
 };
+
+/** What explanations need besides the status. */
+export type ProblemDetails = {
+  /** This host's network interfaces, or undefined if they are not needed or cannot be read. */
+  readonly interfaces: readonly HostInterface[] | undefined;
+  readonly arbitrator: QuorumDeviceRecord | null;
+  /** The shutdown progress of the queried node. */
+  readonly stopping: RpcStopProgress | undefined;
+};
+
+export function neededProblemDetails({
+  cluster,
+  found,
+}: {
+  readonly cluster: ClusterStatus;
+  readonly found: Cluster;
+}): Readonly<Record<keyof ProblemDetails, boolean>> {
+  return {
+    interfaces: cluster.ring.links.some(({ state }) => state === 'no-interface'),
+    arbitrator: cluster.quorum.device !== null,
+    stopping: found.nodes.some(({ isLeaving, name }) => isLeaving && name === cluster.node),
+  };
+}
 
 /** Returns the node that serves this address in place of its silent owner. */
 export function borrowerOf(

@@ -1,7 +1,6 @@
 /** Tests diagnosing a failed link from the state of the host's interfaces. */
-import { wayOutText } from '#src/commands/explain/explanation.js';
-import { interfaceFault } from '#src/commands/explain/links.js';
-import { parseHostInterfaces } from '#src/host/interfaces.js';
+import { parseHostInterfaces } from '@holdfast/crm-status';
+import { interfaceFault, wayOutText } from '@holdfast/crm-status/explain';
 import t from 'tap';
 
 void t.test('the local cause of a link failure is reported', (t) => {

@@ -5,6 +5,7 @@
  */
 import { attributeChangeFor } from '@holdfast/attributes';
 import type { Cib, XmlElement } from '@holdfast/cib';
+import { explainedStatusText } from '@holdfast/crm-status/explain';
 import type { MethodName, RpcFault } from '@holdfast/ipc';
 import { forecastDeparture, forecastFailover, forecastIncidents } from '@holdfast/readiness';
 import { type ApiAccess, apiAccessRefusal, visibleApiCib } from './access/access.ts';
@@ -36,6 +37,7 @@ const CHECKS = {
   forecastDeparture,
   forecastFailover,
   forecastIncidents,
+  explainedStatusText,
 };
 
 type Checks = typeof CHECKS;

@@ -8,13 +8,29 @@ import {
   crmStatusText,
   type CrmStatusView,
   isExplainedFinding,
+  LIST_INTERFACES,
+  neededProblemDetails,
+  parseHostInterfaces,
   parseSimpleStatusArguments,
+  type ProblemDetails,
   showsServices,
   showsStatusProblems,
 } from '@holdfast/crm-status';
-import type { Caller, Handler, ToolSocketAnswer } from '@holdfast/ipc';
+import type { Caller, ClusterStatus, Handler, ToolSocketAnswer } from '@holdfast/ipc';
 import { CRM_EXIT } from '@holdfast/pacemaker-tools';
 import { readClusterStatus, withFrozenResources } from '@holdfast/status';
+import type { RequestChecker } from '../api/request-checks.ts';
+import type { NodeDriver } from '../node/driver.ts';
+
+type StatusCall = {
+  readonly api: Handler;
+  readonly world: NodeDriver;
+  readonly caller: Caller;
+  /** Returns the current CIB as the caller may see it, or undefined if the shell must respond. */
+  readonly readCib: () => Cib | undefined;
+  /** Runs a calculation in a worker thread. */
+  readonly check: RequestChecker;
+};
 
 /** The program name that the launcher sends, which is also its first argument. */
 export const CRM_STATUS_PROGRAM = 'crm-status';
@@ -26,38 +42,34 @@ export const CRM_STATUS_IN_SHELL: ToolSocketAnswer = {
   stderr: '',
 };
 
-/** Returns the status output. `cib` is already filtered for the caller. */
 export async function answerCrmStatus(
-  api: Handler,
-  caller: Caller,
+  call: StatusCall,
   [, ...words]: readonly string[],
-  cib: Cib,
 ): Promise<ToolSocketAnswer> {
   const view = parseSimpleStatusArguments(words);
   if (view === undefined || view.everyMs !== undefined || view.subject === 'outages')
     return CRM_STATUS_IN_SHELL;
-  return answerView(api, caller, view, cib);
+  return answerView(call, view);
 }
 
-async function answerView(
-  api: Handler,
-  caller: Caller,
-  view: CrmStatusView,
-  cib: Cib,
-): Promise<ToolSocketAnswer> {
-  const [cluster, history, fencing, failover] = await Promise.all([
+async function answerView(call: StatusCall, view: CrmStatusView): Promise<ToolSocketAnswer> {
+  const { api, caller } = call;
+  // The readiness may have to be calculated first, so the rest is read afterward.
+  const failover = await api('cluster.readiness', {}, caller);
+  const cib = call.readCib();
+  if (!failover.ok || cib === undefined) return CRM_STATUS_IN_SHELL;
+  const [cluster, history, fencing, list, services] = await Promise.all([
     api('cluster.status', {}, caller),
     api('fence.history', {}, caller),
     api('fence.status', {}, caller),
-    api('cluster.readiness', {}, caller),
+    api('cluster.findings', { waitMs: 0 }, caller),
+    showsServices(view) ? api('cluster.services', { waitMs: 0 }, caller) : ok(undefined),
   ]);
-  if (!cluster.ok || !history.ok || !fencing.ok || !failover.ok) return CRM_STATUS_IN_SHELL;
-  const list = await api('cluster.findings', { waitMs: 0 }, caller);
-  if (!list.ok) return CRM_STATUS_IN_SHELL;
+  if (!cluster.ok || !history.ok || !fencing.ok || !list.ok || !services.ok)
+    return CRM_STATUS_IN_SHELL;
   const now = wallClockNow();
   const status = {
     cluster: cluster.value,
-    found: withFrozenResources(readClusterStatus(cib, epochMs(now))),
     fences: history.value.entries,
     fencing: fencing.value,
     failover: failover.value,
@@ -65,12 +77,34 @@ async function answerView(
     problems: [],
     now: new Date(now),
   };
-  // Explaining problems requires a scheduler run, which must not block the daemon's main thread.
-  if (showsStatusProblems(view) && status.findings.some(isExplainedFinding))
-    return CRM_STATUS_IN_SHELL;
-  const services = showsServices(view)
-    ? await api('cluster.services', { waitMs: 0 }, caller)
-    : ok(undefined);
-  if (!services.ok) return CRM_STATUS_IN_SHELL;
-  return { code: CRM_EXIT.ok, stdout: crmStatusText(status, view, services.value), stderr: '' };
+  if (!showsStatusProblems(view) || !status.findings.some(isExplainedFinding)) {
+    const found = withFrozenResources(readClusterStatus(cib, epochMs(now)));
+    return printed(crmStatusText({ ...status, found }, view, services.value));
+  }
+  // Explaining problems requires scheduler runs, which must not block the daemon's main thread.
+  const details = await readProblemDetails(call, status.cluster);
+  return printed(
+    await call.check('explainedStatusText', { ...status, cib }, details, view, services.value),
+  );
+}
+
+function printed(stdout: string): ToolSocketAnswer {
+  return { code: CRM_EXIT.ok, stdout, stderr: '' };
+}
+
+async function readProblemDetails(
+  { api, world, caller }: StatusCall,
+  cluster: ClusterStatus,
+): Promise<ProblemDetails> {
+  const needs = neededProblemDetails({ cluster, found: world.interpretedCib() });
+  const [listed, device, stopping] = await Promise.all([
+    needs.interfaces ? world.parts.runners.queryHost(LIST_INTERFACES) : undefined,
+    needs.arbitrator ? api('quorum.device', {}, caller) : undefined,
+    needs.stopping ? api('cluster.stopping', {}, caller) : undefined,
+  ]);
+  return {
+    interfaces: listed?.ok === true ? parseHostInterfaces(listed.value) : undefined,
+    arbitrator: device?.ok === true ? device.value.device : null,
+    stopping: stopping?.ok === true ? stopping.value : undefined,
+  };
 }

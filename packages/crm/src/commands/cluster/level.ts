@@ -1,4 +1,5 @@
 /** The `cluster` level: membership, votes, and starting and stopping nodes. */
+import { quorumLines } from '@holdfast/crm-status';
 import type { ClusterStatus } from '@holdfast/ipc';
 import {
   callDaemonFromShell,
@@ -21,7 +22,6 @@ import { clusterRehearseCommand } from './rehearsal/command.ts';
 import { clusterShutdownCommand } from './shutdown.ts';
 import { CLUSTER_TOOL_COMMANDS } from './all-node-commands.ts';
 import { defineShellCommand, JSON_OPTION, type ShellLevel } from '../../core/level.ts';
-import { quorumLines } from '../quorum/text.ts';
 
 export const clusterLevel: ShellLevel = {
   name: 'cluster',

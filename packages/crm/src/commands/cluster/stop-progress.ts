@@ -1,9 +1,8 @@
 /** Progress messages of `crm cluster stop` while the node stops its services. */
 import { formatDuration, milliseconds } from '@holdfast/base';
+import { findBlockedStops, wayOutText } from '@holdfast/crm-status/explain';
 import type { RpcStopProgress } from '@holdfast/ipc';
-import { wayOutText } from '../explain/explanation.ts';
 import { readClusterFacts } from '../explain/facts.ts';
-import { findBlockedStops } from '../explain/stop.ts';
 import { callDaemonFromShell, type CrmShell, printShellInfo } from '../../core/shell.ts';
 import { readCrmStatus } from '../../core/status.ts';
 

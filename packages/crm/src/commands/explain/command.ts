@@ -2,6 +2,7 @@
 import type { XmlElement } from '@holdfast/cib';
 import { suggestShellWord } from '@holdfast/crm-language';
 import { isExplainedFinding, type StatusWithFindings, subjectNotices } from '@holdfast/crm-status';
+import { type Answer, answerLines, fencingAdditions } from '@holdfast/crm-status/explain';
 import { primitivesOf } from '@holdfast/status';
 import { requireResource } from '../../core/cib/resource-edits.ts';
 import { runSimulateCommand } from '../simulate/command.ts';
@@ -17,9 +18,7 @@ import {
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { type Answer, answerLines } from './explanation.ts';
 import { readClusterFacts } from './facts.ts';
-import { fencingAdditions } from './fence.ts';
 import { findLiveObstacle } from './live-conditions.ts';
 import { explainManualMove } from './manual-move.ts';
 import { reportUnreachedDaemon } from './no-daemon.ts';

@@ -1,11 +1,18 @@
 /** Implements `crm explain commit`, which explains why the last configuration change on any member was refused. */
 import { formatCibVersion } from '@holdfast/cib';
+import { momentText } from '@holdfast/crm-status';
+import {
+  type Answer,
+  type ClusterFacts,
+  diskWayOut,
+  explainDiskTrouble,
+  explainNoQuorum,
+  type FullAnswer,
+  timeText,
+  wayOut,
+  type WayOut,
+} from '@holdfast/crm-status/explain';
 import type { RefusalRecord } from '@holdfast/ipc';
-import { momentText } from '../history/text.ts';
-import { type Answer, type FullAnswer, timeText, wayOut, type WayOut } from './explanation.ts';
-import { diskWayOut, explainDiskTrouble } from './disk.ts';
-import type { ClusterFacts } from './facts.ts';
-import { explainNoQuorum } from './quorum.ts';
 
 /** Explains the most recent refusal. `refusals` is sorted newest first. */
 export function explainCommit(facts: ClusterFacts, refusals: readonly RefusalRecord[]): FullAnswer {

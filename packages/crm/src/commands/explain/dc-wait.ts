@@ -1,7 +1,7 @@
 /** Explains what the DC is waiting for. */
+import { type FullAnswer, secondsText } from '@holdfast/crm-status/explain';
 import type { Methods } from '@holdfast/ipc';
 import { callDaemonFromShell, type CrmShell } from '../../core/shell.ts';
-import { type FullAnswer, secondsText } from './explanation.ts';
 
 type DcWaitRecord = Methods['cluster.waiting']['result'];
 

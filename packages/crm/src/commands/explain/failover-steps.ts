@@ -1,7 +1,12 @@
 /** Explains the step of a failover that took longest. */
 import type { Failover, FailoverStep } from '@holdfast/crm-status';
-import { type Answer, namesText, wayOut, type WayOut } from './explanation.ts';
-import type { ClusterFacts } from './facts.ts';
+import {
+  type Answer,
+  type ClusterFacts,
+  namesText,
+  wayOut,
+  type WayOut,
+} from '@holdfast/crm-status/explain';
 
 /** All members log the same node loss within this interval, even if their clocks differ slightly. */
 export const SAME_LOSS_MS = 30_000;

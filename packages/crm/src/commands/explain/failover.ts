@@ -3,27 +3,28 @@
  * took, or why a service has left a running node.
  */
 import {
+  clockText,
   type Failover,
-  type FailoverStep,
   failoversInLog,
+  type FailoverStep,
   failoverSteps,
 } from '@holdfast/crm-status';
-import { everyResourcePart, primitivesOf } from '@holdfast/status';
-import type { DaemonLogLine } from '../../host/daemon-log.ts';
-import type { NodeHistory } from '../history/node-history.ts';
-import { clockText } from '../history/text.ts';
 import {
   type Answer,
+  type ClusterFacts,
+  explainOpenFence,
   type FullAnswer,
   namesText,
+  nodesToFence,
   secondsText,
   timeText,
   wayOut,
-} from './explanation.ts';
+} from '@holdfast/crm-status/explain';
+import { everyResourcePart, primitivesOf } from '@holdfast/status';
+import type { DaemonLogLine } from '../../host/daemon-log.ts';
+import type { NodeHistory } from '../history/node-history.ts';
 import { logFieldsOf } from '../../host/daemon-log.ts';
-import type { ClusterFacts } from './facts.ts';
 import { explainLongest, SAME_LOSS_MS } from './failover-steps.ts';
-import { explainOpenFence, nodesToFence } from './fence.ts';
 import { type FailureMove, findFailureMoves } from '../history/failure-moves.ts';
 import { explainFailureMove } from './failure-move.ts';
 

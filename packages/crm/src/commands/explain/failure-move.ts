@@ -1,10 +1,15 @@
 /** Explains a failover in which no node was lost. */
 import { shellLine } from '@holdfast/base';
+import { clockText } from '@holdfast/crm-status';
+import {
+  type ClusterFacts,
+  type FullAnswer,
+  secondsText,
+  timeText,
+  wayOut,
+} from '@holdfast/crm-status/explain';
 import { clusterServices, serviceResourceIds } from '@holdfast/status';
 import type { FailureMove } from '../history/failure-moves.ts';
-import { clockText } from '../history/text.ts';
-import { type FullAnswer, secondsText, timeText, wayOut } from './explanation.ts';
-import type { ClusterFacts } from './facts.ts';
 
 export function explainFailureMove(
   { found, now }: ClusterFacts,

@@ -3,15 +3,20 @@
  * CIB.
  */
 import { borrowerOf } from '@holdfast/crm-status';
+import {
+  type Answer,
+  type ClusterFacts,
+  explainAbsentNode,
+  explainDiskTrouble,
+  explainDownLink,
+  explainNoQuorum,
+  explainOpenFence,
+  explainStop,
+  findFailedStops,
+  isStopOf,
+  nodesToFence,
+} from '@holdfast/crm-status/explain';
 import { type ClusterNode, everyResourcePart, topAncestorOf } from '@holdfast/status';
-import { explainAbsentNode } from './absent-node.ts';
-import type { Answer } from './explanation.ts';
-import { explainDiskTrouble } from './disk.ts';
-import type { ClusterFacts } from './facts.ts';
-import { explainOpenFence, nodesToFence } from './fence.ts';
-import { explainDownLink } from './links.ts';
-import { explainNoQuorum } from './quorum.ts';
-import { explainStop, findFailedStops, isStopOf } from './stop.ts';
 
 /**
  * Returns the blocking condition, or undefined if the scheduler's explanation is complete. A resource takes

@@ -1,6 +1,7 @@
 /** Explains a placement that an administrator has forced. The scores and colocations behind it would not name the move. */
 import { shellLine } from '@holdfast/base';
 import { manualMoves, type StatusWithFindings } from '@holdfast/crm-status';
+import { type Answer, wayOut } from '@holdfast/crm-status/explain';
 import {
   type ClusterResource,
   everyResourcePart,
@@ -8,7 +9,6 @@ import {
   tiedResources,
   topAncestorOf,
 } from '@holdfast/status';
-import { type Answer, wayOut } from './explanation.ts';
 
 /** Returns the only node on which every part of the resource works, or is promoted. */
 function servingNode(top: ClusterResource): string | undefined {

@@ -2,13 +2,12 @@
  * Explains why a daemon is unreachable, based on its log and the host's interfaces. A daemon that is waiting for its
  * address has no socket yet.
  */
+import { answerLines, interfaceFault, timeText } from '@holdfast/crm-status/explain';
 import type { RpcFault } from '@holdfast/ipc';
 import { logFieldsOf, parseDaemonLogLine } from '../../host/daemon-log.ts';
 import { readHostInterfaces } from '../../host/interfaces.ts';
 import { readDaemonLogs } from '../report/host-texts.ts';
 import { type CrmShell, reportShellDaemonFault, type ShellExitCode } from '../../core/shell.ts';
-import { answerLines, timeText } from './explanation.ts';
-import { interfaceFault } from './links.ts';
 
 /** Reports the error with its usual exit code and, if known, adds the reason why the daemon is not responding. */
 export async function reportUnreachedDaemon(

@@ -1,8 +1,8 @@
 /** Implements `crm explain readiness`, which shows what would happen if each node failed now. */
 import { estimateText, readinessCauseText, unprovenStepText } from '@holdfast/crm-status';
+import { type FullAnswer, namesText, secondsText } from '@holdfast/crm-status/explain';
 import { hasForecastFailed, isLatentCause } from '@holdfast/findings';
 import type { FailoverReadiness, NodeReadiness } from '@holdfast/ipc';
-import { type FullAnswer, namesText, secondsText } from './explanation.ts';
 
 const WITHOUT_FORECAST = {
   failed: [

@@ -1,6 +1,15 @@
 /** Implements `crm explain` for the topics. */
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { suggestShellWord } from '@holdfast/crm-language';
+import {
+  answerLines,
+  type ClusterFacts,
+  explainFence,
+  explainQuorum,
+  explainStop,
+  type FullAnswer,
+  fullAnswerLines,
+} from '@holdfast/crm-status/explain';
 import type { RpcFault } from '@holdfast/ipc';
 import { everyResourcePart } from '@holdfast/status';
 import { readNodeHistories } from '../history/fetch.ts';
@@ -15,15 +24,11 @@ import {
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { answerLines, type FullAnswer, fullAnswerLines } from './explanation.ts';
 import { explainCommit } from './commit.ts';
-import { type ClusterFacts, readClusterFacts } from './facts.ts';
+import { readClusterFacts } from './facts.ts';
 import { explainFailover, FAILOVER_DAYS, isOwnLogEnough } from './failover.ts';
-import { explainFence } from './fence.ts';
 import { reportUnreachedDaemon } from './no-daemon.ts';
-import { explainQuorum } from './quorum.ts';
 import { explainReadiness } from './readiness.ts';
-import { explainStop } from './stop.ts';
 import type { ExplainInput, ExplainTopic } from '../../core/explain-topics.ts';
 import { explainDcWait } from './dc-wait.ts';
 

@@ -4,6 +4,7 @@
  */
 import { epochMs } from '@holdfast/base';
 import { describeCibReadFault, readCib } from '@holdfast/cib';
+import { momentText } from '@holdfast/crm-status';
 import { simulateWhatIf } from '@holdfast/scheduler';
 import { showScheduleAnswer } from '../simulate/command.ts';
 import { parseReportWindow } from '../report/time-window.ts';
@@ -15,7 +16,6 @@ import {
 } from '../../core/shell.ts';
 import { fetchDecision, readClusterHistory } from './fetch.ts';
 import { findDecisionAt } from './find-decision.ts';
-import { momentText } from './text.ts';
 
 type PastQuestion = {
   readonly at: string;

@@ -1,8 +1,8 @@
 /** Finds a decision by name or by time. */
 import { fail, ok, type Result } from '@holdfast/base';
+import { clockText, momentText } from '@holdfast/crm-status';
 import { parseMoment, type ReportWindow } from '../report/time-window.ts';
 import type { ClusterDecision } from './merge.ts';
-import { clockText, momentText } from './text.ts';
 
 const NAMES_TOLD = 5;
 

@@ -1,11 +1,12 @@
 /** The `history` level, which shows the cluster's decisions, their causes and their results. */
 import { errorMessage, type Result } from '@holdfast/base';
+import { momentText } from '@holdfast/crm-status';
 import { fetchDecision, readClusterHistory } from './fetch.ts';
 import { tellDecision } from './causes.ts';
 import { findDecisionWithEvents } from './decision-events.ts';
 import { readNodeHistory } from './node-history.ts';
 import { type EventSubjects, selectEvents } from './select-events.ts';
-import { decisionListText, decisionText, eventListText, momentText } from './text.ts';
+import { decisionListText, decisionText, eventListText } from './text.ts';
 import { parseReportWindow, type ReportWindow } from '../report/time-window.ts';
 import {
   callDaemonFromShell,

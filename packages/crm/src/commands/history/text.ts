@@ -1,5 +1,6 @@
 /** Formats decisions and events as human-readable text. */
 import { formatDuration, milliseconds } from '@holdfast/base';
+import { clockText, momentText } from '@holdfast/crm-status';
 import { statusTimeText } from '@holdfast/status';
 import type { DecisionStory } from './causes.ts';
 import {
@@ -13,16 +14,6 @@ import {
 const SUMMARY_LINES_MAX = 4;
 const BEFORE_MAX = 12;
 const OTHERS_MAX = 12;
-
-function twoDigits(number: number): string {
-  return String(number).padStart(2, '0');
-}
-
-/** Formats a time of day, such as `21:02:11`. */
-export function clockText(atMs: number): string {
-  const at = new Date(atMs);
-  return [at.getHours(), at.getMinutes(), at.getSeconds()].map(twoDigits).join(':');
-}
 
 /** Formats a date, such as `Mon Dec 21 2026`. */
 function dayText(atMs: number): string {
@@ -111,13 +102,6 @@ export function decisionText(
     `To explain a resource's placement: crm explain --at "${momentText(atMs)}" RESOURCE`,
     '',
   ].join('\n');
-}
-
-/** Formats a date and time in the form that `--at` accepts. */
-export function momentText(atMs: number): string {
-  const at = new Date(atMs);
-  const date = [at.getFullYear(), at.getMonth() + 1, at.getDate()].map(twoDigits).join('-');
-  return `${date} ${clockText(atMs)}`;
 }
 
 function newest<Item>(items: readonly Item[], count: number): readonly Item[] {

@@ -2,6 +2,7 @@
  * The `quorum` level, which shows the vote count, changes the expected votes, and cancels the wait for absent nodes.
  */
 import { QUORUM_OVERRIDE_LOSS } from '@holdfast/cib';
+import { quorumLines } from '@holdfast/crm-status';
 import {
   callDaemonFromShell,
   SHELL_EXIT_OK,
@@ -14,7 +15,6 @@ import {
   SHELL_EXIT_UNSAFE,
 } from '../../core/shell.ts';
 import { joinShellLines } from '../cluster/level.ts';
-import { quorumLines } from './text.ts';
 import { defineShellCommand, JSON_OPTION, type ShellLevel } from '../../core/level.ts';
 
 export const quorumLevel: ShellLevel = {

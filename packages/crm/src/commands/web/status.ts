@@ -1,5 +1,6 @@
 /** `crm web status`. */
 import { hostname } from 'node:os';
+import { momentText } from '@holdfast/crm-status';
 import type { WebSessionRecord } from '@holdfast/ipc';
 import { readWebSettings, webOrigin, type WebSettings } from '@holdfast/web-settings';
 import { certificateExpiryWarning } from '@holdfast/certificates';
@@ -13,7 +14,6 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import type { PresentedCertificate } from '../../host/presented-certificate.ts';
-import { momentText } from '../history/text.ts';
 import { servedCertificate } from './process.ts';
 
 export async function showWebStatus(shell: CrmShell, isJson: boolean): Promise<ShellExitCode> {

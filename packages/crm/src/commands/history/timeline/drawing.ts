@@ -1,6 +1,6 @@
 /** Draws a timeline as SVG, with one lane for each node, link, fence device and resource. */
 import { newXmlElement, type XmlElement } from '@holdfast/cib';
-import { momentText } from '../text.ts';
+import { momentText } from '@holdfast/crm-status';
 import { type DecisionGroup, groupDecisions } from './decisions.ts';
 import { type Timeline, timelineClock, type TimelineLane, type TimelineSpan } from './states.ts';
 

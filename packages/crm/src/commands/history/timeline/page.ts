@@ -1,6 +1,6 @@
 /** Renders a timeline as a self-contained HTML page with a drawing, close-ups and a table of all decisions. */
 import { formatXml, newXmlElement, type XmlElement } from '@holdfast/cib';
-import { momentText } from '../text.ts';
+import { momentText } from '@holdfast/crm-status';
 import { timelineDetails } from './details.ts';
 import { nodeColor, timelineDrawing, withText } from './drawing.ts';
 import { type Timeline, timelineClock } from './states.ts';

@@ -1,8 +1,8 @@
 /** The timeline types, and the conversion of state changes into time spans. */
+import { clockText } from '@holdfast/crm-status';
 import type { FenceRecord } from '@holdfast/ipc';
 import type { ReportWindow } from '../../report/time-window.ts';
 import type { ClusterDecision } from '../merge.ts';
-import { clockText } from '../text.ts';
 
 export type TimelineSpan = {
   readonly fromMs: number;

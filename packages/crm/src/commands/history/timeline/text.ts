@@ -1,5 +1,5 @@
 /** Draws a timeline for the terminal, with one row per lane and one character per time slice. */
-import { clockText, momentText } from '../text.ts';
+import { clockText, momentText } from '@holdfast/crm-status';
 import type { Timeline, TimelineLane } from './states.ts';
 
 const COLUMNS = 100;

@@ -2,10 +2,11 @@
  * Implements `crm explain fence`, which shows why a node is fenced, by which member and device, and why fencing is
  * failing or waiting.
  */
-import { borrowerOf, fenceHistoryLine } from '@holdfast/crm-status';
 import { maintenanceRefusal } from '@holdfast/fencing';
 import type { FenceRecord, FencingStatus } from '@holdfast/ipc';
 import { type ClusterNode, hotStandbys, topAncestorOf } from '@holdfast/status';
+import { borrowerOf } from '../problem-detection.ts';
+import { fenceHistoryLine } from '../fence-line.ts';
 import {
   type Answer,
   type FullAnswer,

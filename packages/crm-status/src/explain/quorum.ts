@@ -2,7 +2,7 @@
  * Implements `crm explain quorum`, which shows the votes, the absent nodes, and how the partition can regain quorum.
  */
 import { QUORUM_OVERRIDE_LOSS } from '@holdfast/cib';
-import { quorumLines } from '../quorum/text.ts';
+import { quorumLines } from '../quorum-text.ts';
 import { returnWays, silenceNotes } from './absent-node.ts';
 import {
   type Answer,

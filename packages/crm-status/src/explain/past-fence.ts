@@ -2,8 +2,8 @@
  * Explains a finished fencing operation: why it was requested, which member executed it, and which attempts failed
  * before it.
  */
-import { fencedFailureText } from '@holdfast/crm-status';
 import type { FenceRecord } from '@holdfast/ipc';
+import { fencedFailureText } from '../resource-notices.ts';
 import { returnWays } from './absent-node.ts';
 import { type Answer, namesText, timeText, wayOut } from './explanation.ts';
 import { type ClusterFacts, powerCutsOf } from './facts.ts';

@@ -2,7 +2,7 @@
 import { RENUMBER_ADVICE } from '@holdfast/base';
 import { silentMembers } from '@holdfast/findings';
 import type { LinkRecord } from '@holdfast/ipc';
-import type { HostInterface } from '../../host/interfaces.ts';
+import type { HostInterface } from '../host-interfaces.ts';
 import { type Answer, wayOut, type WayOut } from './explanation.ts';
 import type { ClusterFacts } from './facts.ts';
 

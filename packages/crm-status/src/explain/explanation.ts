@@ -1,6 +1,6 @@
 /** The structure and formatting of explanations that do not come from the scheduler. */
 import { listOf } from '@holdfast/base';
-import { clockText, momentText } from '../history/text.ts';
+import { clockText, momentText } from '../time-text.ts';
 
 /** A suggested fix. */
 export type WayOut = {

@@ -1,0 +1,22 @@
+/** The status with its explained problems, from data that can be sent to a thread. */
+import { epochMs } from '@holdfast/base';
+import type { Cib } from '@holdfast/cib';
+import type { ServiceOverview } from '@holdfast/ipc';
+import { readClusterStatus, withFrozenResources } from '@holdfast/status';
+import type { ProblemDetails } from '../problem-detection.ts';
+import { crmStatusText, type StatusWithFindings } from '../status-text.ts';
+import type { CrmStatusView } from '../status-view.ts';
+import { clusterFacts } from './facts.ts';
+import { statusProblems } from './problems.ts';
+
+export function explainedStatusText(
+  { cib, ...given }: Omit<StatusWithFindings, 'found'> & { readonly cib: Cib },
+  details: ProblemDetails,
+  view: CrmStatusView,
+  services: ServiceOverview | undefined,
+): string {
+  const found = withFrozenResources(readClusterStatus(cib, epochMs(given.now.getTime())));
+  const status = { ...given, found };
+  const problems = statusProblems(clusterFacts(status, details), status.findings);
+  return crmStatusText({ ...status, problems }, view, services);
+}

@@ -201,6 +201,10 @@ export const PROGRAM_GROUPS = {
         'tools/bench/dist/cib/main.js',
         'large and concurrent configuration changes, compared with Pacemaker',
       ],
+      commands: [
+        'tools/bench/dist/commands/main.js',
+        'the CPU time of `crm` commands with 2 and with 100 services',
+      ],
       failover: [
         'tools/bench/dist/failover/main.js',
         "a client's outage after each kind of failure, compared with Corosync and Pacemaker",
@@ -212,6 +216,10 @@ export const PROGRAM_GROUPS = {
       forecast: [
         'tools/bench/dist/scheduler/forecast-main.js',
         'the failover forecast for a large cluster, compared with one scheduler run',
+      ],
+      idle: [
+        'tools/bench/dist/idle/main.js',
+        'the CPU time and the writes of an idle PostgreSQL pair, compared with PAF under Pacemaker',
       ],
       keepalived: [
         'test/dist-test/acceptance/served/bench-main.js',

@@ -43,9 +43,11 @@ function missingForPairs(packages) {
 const PREREQUISITES = {
   arbiter: () => missing({ packages: ['corosync-qnetd'] }),
   cib: () => missingForPairs(peers.FOR_CIB_WRITER),
+  commands: () => missingSystemdHosts(['postgresql']),
   failover: () =>
     missingForPairs({ ...peers.FOR_FAILOVER, ...FOR_POSTGRES }) ?? missingPacketFilter(),
   files: () => missingSystemdHosts(),
+  idle: () => missingForPairs(FOR_POSTGRES),
   keepalived: () => missingSystemdHosts(['nginx', 'keepalived']),
   kubernetes: () => missingKubernetesHosts(),
   migration: () => missingEngines(),
@@ -74,6 +76,7 @@ const ARGUMENTS = {
   cib: { short: [...ONE_ROUND, '--only', 'load,writers'] },
   failover: { short: [...ONE_ROUND, ...FAILOVER_ROWS.flatMap((row) => ['--row', row])] },
   files: { short: ONE_ROUND },
+  idle: { short: ONE_ROUND },
   keepalived: { short: ONE_ROUND, full: ONE_ROUND },
   postgres: { short: ONE_ROUND, full: ONE_ROUND },
   runtime: { short: [...ONE_ROUND, '--only', 'load,monitors'] },

@@ -22,6 +22,9 @@ type Source = {
   readonly target?: number;
 };
 
+/** A figure that is checked against its target, and has no published result. */
+type Target = { readonly target: number };
+
 const RING_P99 = { row: '99th percentile of latency, the worse of sender and receiver' };
 
 /** The table row of each figure, by benchmark. A figure that is not listed is only reported. */
@@ -37,6 +40,7 @@ export const RECORDED_ROWS = {
     writers: { row: 'time per change with 16 writers' },
     load: { row: '`crm configure load` with 500 resources' },
   },
+  commands: { status: { target: 0.2 }, health: { target: 1 }, reloads: { target: 1 } },
   failover: {
     verified: { row: 'outlet off, after a fencing drill' },
     'short-timers': { row: 'the same with `token: 1000` and no delay' },
@@ -53,6 +57,7 @@ export const RECORDED_ROWS = {
     idle: { row: 'CPU use of an idle pair (100% is one core)' },
   },
   forecast: {},
+  idle: { cpu: { target: 0.5 }, written: { target: 0.2 }, isActive: { target: 0.5 } },
   keepalived: {
     cable: { row: "the active node's client cable is pulled", target: 0.5 },
     power: { row: "the active node's outlet is switched off", target: 0.5 },
@@ -94,19 +99,19 @@ export const RECORDED_ROWS = {
     memory1000: { row: 'peak memory for 1,000 resources' },
   },
   start: {},
-} satisfies Readonly<Record<string, Readonly<Record<string, Source>>>>;
+} satisfies Readonly<Record<string, Readonly<Record<string, Source | Target>>>>;
 
 export type BenchmarkName = keyof typeof RECORDED_ROWS;
 
 export function recordedRatios(benchmark: BenchmarkName): RecordedRatios {
   const page = readFileSync(join(CHECKOUT, PAGE), 'utf8');
-  const sources: Readonly<Record<string, Source>> = RECORDED_ROWS[benchmark];
-  return new Map(
-    Object.entries(sources).map(([figure, { row, index, isHigherBetter = false, target }]) => [
-      figure,
-      { ratio: ratioInRow(page, row, index), isHigherBetter, target },
-    ]),
-  );
+  const sources: Readonly<Record<string, Source | Target>> = RECORDED_ROWS[benchmark];
+  const recorded = (source: Source | Target): RecordedRatio => {
+    if (!('row' in source)) return { ...source, ratio: source.target, isHigherBetter: false };
+    const { row, index, isHigherBetter = false, target } = source;
+    return { ratio: ratioInRow(page, row, index), isHigherBetter, target };
+  };
+  return new Map(Object.entries(sources).map(([figure, source]) => [figure, recorded(source)]));
 }
 
 /** Reads a row that has either one ratio, or results in the same unit of which the last is the reference. */

@@ -2,6 +2,7 @@
 import t from 'tap';
 import { CIB_FIGURES } from '#src/cib/measures.js';
 import { FAILOVER_ROWS } from '#src/failover/rows.js';
+import { IDLE_FIGURES } from '#src/idle/figures.js';
 import { type BenchmarkName, ratioInRow, RECORDED_ROWS, recordedRatios } from '#src/recorded.js';
 import { RUNTIME_FIGURES } from '#src/runtime/figures.js';
 import { type Row, schedulerRatios } from '#src/scheduler/figures.js';
@@ -39,6 +40,7 @@ void t.test('the recorded figures have the names of measured ones', (t) => {
   const unknown = (name: BenchmarkName, measured: object): string[] =>
     Object.keys(RECORDED_ROWS[name]).filter((figure) => !(figure in measured));
   t.strictSame(unknown('cib', CIB_FIGURES), []);
+  t.strictSame(unknown('idle', IDLE_FIGURES), []);
   t.strictSame(unknown('runtime', RUNTIME_FIGURES), []);
   t.strictSame(unknown('failover', { ...FAILOVER_ROWS, idle: true }), []);
   t.strictSame(unknown('scheduler', schedulerRatios([])), []);

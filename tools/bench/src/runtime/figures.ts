@@ -11,6 +11,8 @@ export type PairFigure<Measure extends string = string> = {
   readonly unit: string;
   /** Pacemaker is not measured. */
   readonly isHoldfastOnly?: boolean;
+  /** The value with which Holdfast's result is compared instead of Pacemaker's. */
+  readonly reference?: number;
   /** The figure counts errors, so any round above zero is a violation. */
   readonly mustBeZero?: boolean;
 };
@@ -79,7 +81,9 @@ export function pairFindings(results: readonly PairResult[]): Findings {
   const ratios: Record<string, number> = {};
   const violations: Record<string, string> = {};
   for (const { figure, about, ours, theirs } of results) {
-    if (about.isHoldfastOnly !== true) ratios[figure] = summarizeRounds({ ours, theirs }).ratio;
+    if (about.reference !== undefined) ratios[figure] = median(ours) / about.reference;
+    else if (about.isHoldfastOnly !== true)
+      ratios[figure] = summarizeRounds({ ours, theirs }).ratio;
     if (!ours.every(Number.isFinite)) violations[figure] = 'Holdfast did not complete a round';
     else if (about.mustBeZero === true && ours.some((count) => count > 0))
       violations[figure] = `${about.what}: ${ours.join(', ')}`;

@@ -21,6 +21,14 @@ void t.test('the ratio is the median of the rounds, but one round can be a viola
   t.end();
 });
 
+void t.test('a cost that both products have can be left out of a ratio', (t) => {
+  const about = { ...ABOUT, excessUnit: 100 };
+  t.strictSame(pairFindings([{ figure: 'excess', about, ours: [70], theirs: [50] }]).ratios, {
+    excess: 0.2,
+  });
+  t.end();
+});
+
 void t.test('only the processes in the given namespace are counted', (t) => {
   const own = new Set([readlinkSync('/proc/self/ns/pid')]);
   const before = machineCpuSeconds(own);

@@ -6,6 +6,7 @@ const measure = 'idle';
 export const IDLE_FIGURES = {
   cpu: { measure, what: 'CPU of an idle pair', unit: '%' },
   flushes: { measure, what: "flushes of a database's disk", unit: 'per hour' },
-  written: { measure, what: "writes to a database's disk", unit: 'MB per day', reference: 900 },
+  // The server writes the same under both products, so the excess is the agent's write probe, at first 900 MB.
+  written: { measure, what: "writes to a database's disk", unit: 'MB per day', excessUnit: 900 },
   isActive: { measure, what: 'CPU time to ask whether a service runs here', unit: 'ms' },
 } as const satisfies Readonly<Record<string, PairFigure>>;

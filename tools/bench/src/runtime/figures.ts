@@ -11,8 +11,8 @@ export type PairFigure<Measure extends string = string> = {
   readonly unit: string;
   /** Pacemaker is not measured. */
   readonly isHoldfastOnly?: boolean;
-  /** The value with which Holdfast's result is compared instead of Pacemaker's. */
-  readonly reference?: number;
+  /** If set, the checked ratio is Holdfast's excess over Pacemaker, divided by this value. */
+  readonly excessUnit?: number;
   /** The figure counts errors, so any round above zero is a violation. */
   readonly mustBeZero?: boolean;
 };
@@ -81,7 +81,8 @@ export function pairFindings(results: readonly PairResult[]): Findings {
   const ratios: Record<string, number> = {};
   const violations: Record<string, string> = {};
   for (const { figure, about, ours, theirs } of results) {
-    if (about.reference !== undefined) ratios[figure] = median(ours) / about.reference;
+    if (about.excessUnit !== undefined)
+      ratios[figure] = (median(ours) - median(theirs)) / about.excessUnit;
     else if (about.isHoldfastOnly !== true)
       ratios[figure] = summarizeRounds({ ours, theirs }).ratio;
     if (!ours.every(Number.isFinite)) violations[figure] = 'Holdfast did not complete a round';

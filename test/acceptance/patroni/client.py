@@ -71,7 +71,7 @@ def wait_until_listening(host, port):
 def commit_forever(name, host, port):
     while True:
         try:
-            wait_until_listening(host, port)
+            wait_until_listening(host, int(port))
             connection = psycopg2.connect(OPTIONS, host=host, port=port)
             commit_until_error(name, connection)
         except (OSError, psycopg2.Error):

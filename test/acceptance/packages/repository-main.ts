@@ -132,7 +132,7 @@ const rows = [
   ),
   row(
     3,
-    `a ${LATEST_RELEASE.version} pair with Compose on ${hasOwnKernel ? 'real' : 'mock'} DRBD upgrades under a client`,
+    `a ${LATEST_RELEASE.version} pair with Compose on ${hasOwnKernel ? 'real' : 'mock'} DRBD and with PostgreSQL upgrades under clients`,
     (hasOwnKernel ? missingKernelHosts() : missingEngines()) || missingRelease(LATEST_RELEASE),
     () => upgradeFromRepository(hasOwnKernel),
   ),

@@ -1,4 +1,4 @@
-/** Upgrades a pair with a Compose project from the repository, as the guide describes it, while a client writes. */
+/** Upgrades a pair with a Compose project and PostgreSQL from the repository, by the changelog's steps, while clients write. */
 import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,6 +20,7 @@ import { installApplication } from '../served/setup/steps.ts';
 import { IN_SYNC, log, untilDrbd } from '../volumes/drbd.ts';
 import { builtRelease, manualCommands, serveRepositories } from './repository.ts';
 import { PACKAGES } from './script-rows.ts';
+import { ADDRESS, psql, Writer } from './upgrade-steps.ts';
 
 const ORDER_INTERVAL_MS = 500;
 const STEADY_MS = 8000;
@@ -37,7 +38,7 @@ async function previousPackages(): Promise<string> {
 async function setUpPrevious(hosts: SystemdHosts): Promise<void> {
   const { one, two } = hosts;
   log(`installing ${LATEST_RELEASE.version} and starting the Compose project`);
-  await hosts.each((host) => host.install('/srv/holdfast/*.deb'));
+  await hosts.each((host) => host.install('/srv/holdfast/*.deb', 'postgresql'));
   await installApplication(hosts, COMPOSE);
   await installMockDrbd(hosts);
   for (const order of EXISTING_ORDERS)
@@ -50,6 +51,10 @@ async function setUpPrevious(hosts: SystemdHosts): Promise<void> {
     crm corosync reload`);
   await two.must(`crm cluster join haone --address ${two.address} ${two.pduOptions}`);
   await COMPOSE.configure(two);
+  await two.must(
+    `echo tiger | crm setup postgres --address ${ADDRESS} --data new --synchronous yes --password-file - --yes`,
+  );
+  await hosts.client.until(psql('create table if not exists orders (n int)'));
 }
 
 async function assertDaemonVersion(host: SystemdHost, version: string): Promise<void> {
@@ -57,15 +62,29 @@ async function assertDaemonVersion(host: SystemdHost, version: string): Promise<
   assert.match(daemon, new RegExp(`/holdfast/${version}-`));
 }
 
-async function untilReady(hosts: SystemdHosts, client: Client): Promise<void> {
-  await untilPairOnline(hosts);
-  for (const host of hosts.all) await host.until('crm status', /Failover: ready/);
-  await client.untilServedFor(STEADY_MS);
+/** The steps under "After the upgrade" that apply to this pair. */
+async function completeUpgrade(
+  hosts: SystemdHosts,
+  untilReady: () => Promise<void>,
+): Promise<void> {
+  const run = async (command: string): Promise<void> => {
+    log(`${command}\n${await hosts.one.must(command)}`);
+    await untilReady();
+  };
+  await run('crm verify; crm status services; crm cluster health');
+  await run('crm setup update --yes');
+  await run('crm volume secure shop');
+  await hosts.each((host) => host.must('systemctl enable --now holdfast-volume-verify.timer'));
 }
 
-async function upgrade(hosts: SystemdHosts): Promise<void> {
+async function upgrade(hosts: SystemdHosts, writer: Writer): Promise<void> {
   const client = new Client(hosts, ORDER_INTERVAL_MS);
-  await untilReady(hosts, client);
+  const untilReady = async (): Promise<void> => {
+    await untilPairOnline(hosts);
+    for (const host of hosts.all) await host.until('crm status', /Failover: ready/);
+    await Promise.all([client.untilServedFor(STEADY_MS), writer.untilServed()]);
+  };
+  await untilReady();
   const { active, standby } = await rolesOf(hosts);
   const containers = await active.must(COMPOSE.identityCommand);
   for (const host of [active, standby]) {
@@ -74,21 +93,21 @@ async function upgrade(hosts: SystemdHosts): Promise<void> {
     await assertDaemonVersion(host, LATEST_RELEASE.version);
   }
   assert.equal(await active.must(COMPOSE.identityCommand), containers, 'a container restarted');
-  // The service moves to the old daemon first, and then back to the new one.
-  for (const host of [active, standby]) {
+  for (const host of [standby, active]) {
     log(`restarting the daemon on ${host.name}`);
     await host.must('systemctl restart holdfast');
-    await untilReady(hosts, client);
+    await untilReady();
     await assertDaemonVersion(host, installedVersion());
     assert.notEqual((await rolesOf(hosts)).active.name, host.name, 'the service has not moved');
   }
-  log(`crm setup update\n${await active.must('crm setup update --yes')}`);
-  await untilReady(hosts, client);
+  await completeUpgrade(hosts, untilReady);
   if (hosts.site.hasOwnKernels) await hosts.each((host) => untilDrbd(host, IN_SYNC));
   assert.deepEqual(await hosts.fencings(), [], 'a node was fenced');
   const written = client.observations.filter(({ kind }) => kind === 'written').length;
   assert.deepEqual(await client.lostOrders(EXISTING_ORDERS), [], 'orders were lost');
-  log(`all ${written} acknowledged orders can be read`);
+  log(`all ${written} acknowledged orders of the project can be read`);
+  await writer.stop();
+  writer.assertStored(await hosts.client.must(psql('select n from orders')));
   log(await active.until('crm status', /^(?![^]*crm setup update)[^]*Failover: ready/));
 }
 
@@ -99,7 +118,10 @@ export async function upgradeFromRepository(hasOwnKernel: boolean): Promise<void
     await serveRepositories(hosts);
     try {
       await setUpPrevious(hosts);
-      await upgrade(hosts);
+      const writer = new Writer((order) =>
+        hosts.client.run(psql(`insert into orders values (${order})`)),
+      );
+      await upgrade(hosts, writer).finally(() => writer.stop());
     } catch (cause) {
       log(await statusOf(hosts));
       throw cause;

@@ -12,7 +12,7 @@ import {
 } from '@holdfast/harness/systemd-hosts.js';
 import { LATEST_RELEASE } from '../../compatibility/build-release.ts';
 import { log } from '../volumes/drbd.ts';
-import { ADDRESS, installRelease, upgradeInTurn, Writer } from './upgrade-steps.ts';
+import { ADDRESS, installRelease, psql, upgradeInTurn, Writer } from './upgrade-steps.ts';
 
 const SECOND_PDU = { name: 'right', kind: 'snmp', address: '10.78.0.253', port: 161 };
 
@@ -37,9 +37,6 @@ colocation site-with-db inf: site databases:Promoted
 order db-before-site Mandatory: databases:promote site:start
 commit
 `;
-
-const psql = (statement: string): string =>
-  `PGCONNECT_TIMEOUT=3 PGPASSWORD=tiger timeout 10 psql -XAtq -h ${ADDRESS} -U postgres -c "${statement}"`;
 
 async function configureDatabase(hosts: SystemdHosts): Promise<void> {
   const { one, client } = hosts;

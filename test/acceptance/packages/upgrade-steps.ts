@@ -12,6 +12,9 @@ import { log } from '../volumes/drbd.ts';
 export const ADDRESS = '10.78.0.100';
 const WAIT = { intervalMs: 1000, timeoutMs: 240_000 };
 
+export const psql = (statement: string): string =>
+  `PGCONNECT_TIMEOUT=3 PGPASSWORD=tiger timeout 10 psql -XAtq -h ${ADDRESS} -U postgres -c "${statement}"`;
+
 /** Writes numbered orders from outside the pair, and remembers those that were acknowledged. */
 export class Writer {
   readonly acknowledged: number[] = [];

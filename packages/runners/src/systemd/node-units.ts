@@ -78,6 +78,10 @@ export class NodeUnits {
     return () => void this.#changing.splice(this.#changing.indexOf(unit), 1);
   }
 
+  countChanges(): number {
+    return this.#changing.length;
+  }
+
   /** Gives `work` a live set of the units whose start or stop overlaps with it, and whose state it cannot rely on. */
   async observe<Value>(work: (changed: ReadonlySet<string>) => Promise<Value>): Promise<Value> {
     const changed = new Set(this.#changing);

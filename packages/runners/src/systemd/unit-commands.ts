@@ -204,7 +204,8 @@ function sharedOf(tools: AgentRunnerTools, systemctl: string): Shared {
     const ask = systemctlOf(unrecorded(tools), systemctl, `units-${randomUUID()}`);
     const reload = (): Promise<ChildEnd> =>
       new Promise((resolve) => ask(['daemon-reload'], resolve));
-    return { states: new SystemdUnitStates(ask), reloads: new SystemdReloads(reload) };
+    const reloads = new SystemdReloads(reload, () => tools.units.countChanges());
+    return { states: new SystemdUnitStates(ask), reloads };
   });
 }
 

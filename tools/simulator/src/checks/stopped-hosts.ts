@@ -3,8 +3,9 @@ import type { NodeName } from '@holdfast/base';
 import { readHostStop } from '@holdfast/controller';
 import type { Daemon, World, WorldEvent } from '@holdfast/world';
 import { SCRIPTED_DEVICE_PREFIX } from '../exercises/fencer/scripted-device.ts';
+import type { Waivers } from '../run/waivers.ts';
 
-export function watchStoppedHosts(world: World): void {
+export function watchStoppedHosts(world: World, waivers: Waivers): void {
   /** The incarnations of the daemons that each host has run since it last lost power. */
   const sinceBoot = new Map<string, Set<string | undefined>>();
   /** For each daemon, the incarnation of each node in the last view that they shared. */
@@ -29,7 +30,7 @@ export function watchStoppedHosts(world: World): void {
     for (const name of witness.fences.keys())
       if (
         sinceBoot.get(name)?.has(peers.get(name)) === true &&
-        isReportedStopped(machine, name, left.has(name))
+        isReportedStopped(machine, name, left.has(name) || waivers.has('one-quorum'))
       )
         world.report(
           'false-witness',
@@ -42,12 +43,13 @@ export function watchStoppedHosts(world: World): void {
 function isReportedStopped(
   { controller, fenceAgentKinds }: WorldEvent<'stepped'>['machine'],
   name: NodeName,
-  hasLeft: boolean,
+  mayOutliveWatchdog: boolean,
 ): boolean {
   const devices = controller.witness.fences.get(name)?.config.devices ?? [];
   if (devices.some(({ id }) => id.startsWith(SCRIPTED_DEVICE_PREFIX))) return false;
   const { stoppedBy } = readHostStop(controller, name, fenceAgentKinds);
-  // The other nodes may have missed the clean stop. The agent therefore trusts a watchdog only on request.
-  if (stoppedBy?.method === 'watchdog') return !hasLeft;
+  // The other nodes may have missed a clean stop, or an override of quorum. The agent therefore trusts a watchdog only
+  // on request.
+  if (stoppedBy?.method === 'watchdog') return !mayOutliveWatchdog;
   return stoppedBy !== undefined && stoppedBy.method !== 'manual';
 }

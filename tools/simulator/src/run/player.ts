@@ -16,6 +16,7 @@ export class Player {
   readonly #stage: Stage;
   readonly #onStep: (step: Step, node: string) => void;
   readonly #armed = new Set<Step>();
+  readonly #undos = new Set<() => void>();
   #busyUntil = 0;
   #isOver = false;
 
@@ -43,6 +44,7 @@ export class Player {
 
   end(): void {
     this.#isOver = true;
+    for (const undo of this.#undos) undo();
   }
 
   /** Returns true if every step that has a duration has ended, and no lasting step has been played. */
@@ -79,7 +81,14 @@ export class Player {
         if (!this.#isOver) undo();
       });
     };
-    stepKind(step.kind).apply({ ...this.#stage, step, host, peer, afterward });
+    const atTheLatest = (undo: () => void): void => {
+      this.#undos.add(undo);
+      afterward(() => {
+        this.#undos.delete(undo);
+        undo();
+      });
+    };
+    stepKind(step.kind).apply({ ...this.#stage, step, host, peer, afterward, atTheLatest });
   }
 
   #select(selector: string | undefined, actor: string | undefined): Host {

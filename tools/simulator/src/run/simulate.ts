@@ -302,7 +302,7 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchWitnesses(world, cluster);
   watchResuming(world, cluster, waivers);
   watchResumeRecords(world);
-  watchStoppedHosts(world);
+  watchStoppedHosts(world, waivers);
   watchRiskReports(world);
   watchUnfenceableNodes(world, cluster);
   watchBlindSbd(world, cluster);

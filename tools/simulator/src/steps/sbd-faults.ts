@@ -75,18 +75,18 @@ export const SBD_FAULTS: StepKinds = {
       });
     },
   },
-  /** The correct file is restored even after the fault period, because only a restart ends this fault. */
+  /** The general repair does not end this fault, because that takes a restart. */
   'wrong-sbd-file': {
     weight: 12,
     suits: usesSbd,
     causes: ['leave', 'boot', 'view-agreed'],
     draw: (drawing) => ({ value: pick(drawing.random, MISTAKES), ...drawLongDuration(drawing) }),
     apply: (action) => {
-      const { world, cluster, host, step } = action;
+      const { cluster, host, step } = action;
       if (!usesSbd(cluster)) return;
       host.log(`is restarted with a mistake in its SBD file: ${step.value ?? 'no-file'}`);
       restartWith(action, wrongFile(cluster, step.value));
-      world.queue.after(step.forMs ?? 0, () => {
+      action.atTheLatest(() => {
         host.log('is restarted with the correct SBD file');
         restartWith(action, { sbd: sbdSpec(cluster) });
       });

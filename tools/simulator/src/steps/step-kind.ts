@@ -29,6 +29,8 @@ export type Action = Stage & {
   readonly peer: Host;
   /** Calls `undo` after `step.forMs`, unless all faults have been repaired by then. */
   readonly afterward: (undo: () => void) => void;
+  /** Calls `undo` after `step.forMs`, or when all faults are repaired if that is earlier. */
+  readonly atTheLatest: (undo: () => void) => void;
 };
 
 export type StepKind = {

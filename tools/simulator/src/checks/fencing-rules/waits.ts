@@ -1,9 +1,11 @@
 /** Checks the head start of a pair and the wait for a watchdog in every view, whether or not a node is being fenced. */
 import type { NodeName } from '@holdfast/base';
+import { mergeNvSets } from '@holdfast/cib';
 import { promisedResetMs, raceDelaysAgainst } from '@holdfast/controller';
 import { fencePlanFor, waitOfFenceLevel } from '@holdfast/fencing';
 import type { NodeMachine } from '@holdfast/node';
 import type { World } from '@holdfast/world';
+import { hasFenceForm } from '../../cluster/fence-forms.ts';
 import { SKEW_MS } from '../../cluster/fencing.ts';
 import { HEAD_START_MS } from '../../draw/by-hand.ts';
 import { type ClusterDesign, isFencedByWatchdog } from '../../scenario/scenario.ts';
@@ -20,15 +22,25 @@ function headStartMs({ controller, fencer }: NodeMachine, node: NodeName, other:
   return waitOf(node, 'leastMs') - waitOf(other, 'mostMs');
 }
 
+/** A node that was deleted lacks the attribute that selects its levels, so either node may have the head start. */
+function hasLostLevels(cluster: ClusterDesign, { controller }: NodeMachine): boolean {
+  const { nodes } = controller.store.configuration;
+  const withRack = nodes.filter(({ attributes }) => mergeNvSets(attributes).has('rack'));
+  return hasFenceForm(cluster, 'level-attributes') && withRack.length < cluster.nodes;
+}
+
 function lacksHeadStart(
-  { delay }: ClusterDesign,
+  cluster: ClusterDesign,
   machine: NodeMachine,
   node: NodeName,
   other: NodeName,
 ): boolean {
+  const { delay } = cluster;
   const leadMs = headStartMs(machine, node, other);
   if (delay?.style === 'priority')
     return Math.abs(leadMs + raceDelaysAgainst(machine.controller, node).priorityMs) <= SKEW_MS;
+  if (hasLostLevels(cluster, machine))
+    return Math.max(leadMs, headStartMs(machine, other, node)) < SKEW_MS;
   return delay?.node === node && leadMs < (delay.mistake === undefined ? SKEW_MS : HEAD_START_MS);
 }
 

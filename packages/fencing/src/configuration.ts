@@ -31,10 +31,17 @@ export function readFencingConfig(configuration: Configuration): FencingConfig {
   });
   const devices = everyFenceDevice(configuration);
   const disabledDevices = devices.flatMap(({ device, isDisabled }) => (isDisabled ? device : []));
+  const levels = configuration.fencingLevels.flatMap((level) => readLevel(configuration, level));
+  const nodesWithoutLevels = configuration.nodes
+    .map(({ name }) => name)
+    .filter(
+      (name) => levels.length > 0 && !levels.some(({ target }) => sameNodeName(target, name)),
+    );
   return {
     devices: devices.flatMap(({ device, isDisabled }) => (isDisabled ? [] : device)),
     ...(disabledDevices.length > 0 && { disabledDevices }),
-    levels: configuration.fencingLevels.flatMap((level) => readLevel(configuration, level)),
+    levels,
+    ...(nodesWithoutLevels.length > 0 && { nodesWithoutLevels }),
     timeoutMs: clusterOption(configuration, 'stonith-timeout'),
     isConcurrent: clusterOption(configuration, 'concurrent-fencing'),
     powerQueries: powerQueriesOf(configuration),

@@ -36,6 +36,8 @@ export type FencingConfig = {
   /** The devices whose target-role is Stopped. They are not used, but their outlets still supply power. */
   readonly disabledDevices?: readonly FenceDevice[];
   readonly levels: readonly FenceLevel[];
+  /** The configured nodes that have no levels, if other nodes have some. */
+  readonly nodesWithoutLevels?: readonly NodeName[];
   /** `stonith-timeout`: the timeout of a device action, unless the device sets its own. */
   readonly timeoutMs: Milliseconds;
   /** `concurrent-fencing`: if false, targets are fenced one at a time. Defaults to true. */

@@ -81,12 +81,13 @@ function configured(config: FencingConfig, target: NodeName): readonly DeviceLev
 
 /** Returns the node that a device in a level of `target` would switch off instead, because it has only one switch. */
 export function otherOwnerOf(
-  { levels }: FencingConfig,
+  { levels, nodesWithoutLevels = [] }: FencingConfig,
   device: FenceDevice,
   target: NodeName,
 ): NodeName | undefined {
   if (deviceKnowsTarget(device, target) !== 'no' || !hasFixedSwitch(device)) return undefined;
-  return levels.map((level) => level.target).find((node) => isListed(device, node));
+  const nodes = [...levels.map((level) => level.target), ...nodesWithoutLevels];
+  return nodes.find((node) => isListed(device, node));
 }
 
 /**

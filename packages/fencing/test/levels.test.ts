@@ -11,6 +11,7 @@ import {
   fencePlanFor,
   type FencingConfig,
   impliedFenceLevels,
+  readFencingConfig,
   redundancyOf,
 } from '@holdfast/fencing';
 import t from 'tap';
@@ -73,6 +74,16 @@ void t.test("another node's outlet is skipped if one of that node's levels has i
       },
     ],
   );
+  t.end();
+});
+
+void t.test('the BMC of a node without levels is not used for another node', (t) => {
+  const { configuration } = readConfiguration(
+    cibWith(`<nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes>
+      <fencing-topology><fencing-level id="l" index="1" target="a" devices="bmc-a,bmc-b"/></fencing-topology>`),
+  );
+  const fencer = { ...readFencingConfig(configuration), devices: [bmc('a'), bmc('b')] };
+  t.strictSame(plan(fencer, {}), ['bmc-a']);
   t.end();
 });
 

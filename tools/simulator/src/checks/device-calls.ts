@@ -3,7 +3,7 @@
  * misassigned device may happen to work, so neither would show in the outcome of a run.
  */
 import type { FenceAgentRun } from '@holdfast/fencing';
-import type { World } from '@holdfast/world';
+import type { Host, World } from '@holdfast/world';
 import { hasMisassignedBmcs, SPARE_DEVICE } from '../cluster/fence-forms.ts';
 import type { ClusterDesign } from '../scenario/scenario.ts';
 
@@ -14,7 +14,8 @@ export function watchDeviceCalls(world: World, cluster: ClusterDesign): void {
   // The exercises, whose designs have no resources, change the devices.
   if (cluster.resources.length === 0) return;
   world.on('effect', ({ node, effect }) => {
-    const mistake = effect.kind === 'run-device' ? mistakeIn(world, effect.run) : undefined;
+    if (effect.kind !== 'run-device' || isOfDeletedNode(world.host(node), effect.run)) return;
+    const mistake = mistakeIn(world, effect.run);
     if (mistake !== undefined) world.report('wrong-device-call', `${node} ${mistake}`);
   });
   if (!hasMisassignedBmcs(cluster)) return;
@@ -23,6 +24,12 @@ export function watchDeviceCalls(world: World, cluster: ClusterDesign): void {
       if (state === 'done' && action !== 'on' && devices.at(-1) === `bmc-${target}`)
         world.report('false-confirmation', `${target} counts as fenced by a misassigned BMC`);
   });
+}
+
+/** A BMC that lists no configured node is used as a level says, because the list may be the mistake. */
+function isOfDeletedNode({ daemon }: Host, { device }: FenceAgentRun): boolean {
+  const nodes = daemon?.node.controller.store.configuration.nodes ?? [];
+  return device.startsWith('bmc-') && nodes.every(({ name }) => device !== `bmc-${name}`);
 }
 
 function mistakeIn({ hardware, hosts }: World, run: FenceAgentRun): string | undefined {

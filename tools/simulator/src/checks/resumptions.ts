@@ -104,8 +104,18 @@ function lacksClaim({ host, peer, controller }: Pair): boolean {
   return isLast && leavingSince === undefined && !hasClaimOnDisk(host);
 }
 
+/** Maintenance of the whole cluster also protects a peer that has left cleanly. */
+function isTakenOut({ host, peer, controller: { replica, store } }: Pair): boolean {
+  const hasLeft = replica.departed.includes(peer.name);
+  return (
+    isNodeInState(host, peer, 'maintenance') ||
+    (hasLeft && clusterOption(store.configuration, 'maintenance-mode'))
+  );
+}
+
 /** `stored` is the record that the daemon has found at its start. */
-function waitsInVain({ host, peer, controller }: Pair, stored: Host['disk']['resume']): boolean {
+function waitsInVain(pair: Pair, stored: Host['disk']['resume']): boolean {
+  const { peer, controller } = pair;
   const { quorum, resume, leavingSince, config } = controller;
   if (quorum.kind !== 'inquorate' || quorum.count.isOnlyWaiting !== true) return false;
   if (typeof stored !== 'object' || stored.isDismissed === true) return false;
@@ -113,7 +123,7 @@ function waitsInVain({ host, peer, controller }: Pair, stored: Host['disk']['res
     config.quorumDevice === undefined
       ? stored.isLast && stored.peerPolicy !== 'never'
       : resume.listing === 'listed';
-  const mayFence = resume.settings?.canKeepPeerOff && !isNodeInState(host, peer, 'maintenance');
+  const mayFence = resume.settings?.canKeepPeerOff && !isTakenOut(pair);
   return hasGround && mayFence === true && peer.daemon === undefined && leavingSince === undefined;
 }
 

@@ -52,8 +52,12 @@ export function diskFaults(bench: Bench, volume: Volume): void {
     bench.run(drawFrom(bench.random, [0, 50], [50, 15_000], [15_000, 60_000], [60_000, 150_000]));
   }
   // If the node with the bad disk has run alone, its peer cannot know that nothing was written.
+  const isCurrent = (each: Replica): boolean => isGood(each, volume) && !each.mayBeBehind();
+  // A slow disk fails the agent's test too, so beside one that hangs, no copy is known to work.
+  const isInDoubt = ({ condition, peer }: Replica): boolean =>
+    condition === 'slow' && volume.replicaOn(peer).condition === 'hanging';
   const lacksGoodCopy = (): boolean =>
-    !replicas.some((each) => isGood(each, volume) && !each.mayBeBehind());
+    !replicas.some((each) => isCurrent(each) && !isInDoubt(each));
   expectService(bench, volume, 'the service continues on the good copy', lacksGoodCopy);
   bench.run(FAILOVER_MS);
   for (const replica of replicas) replica.setCondition('healthy');

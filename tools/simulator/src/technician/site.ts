@@ -43,7 +43,8 @@ export class Site extends Bench {
     const afterward = (undo: () => void): void => {
       this.world.queue.after(forMs, undo);
     };
-    apply({ ...this.stage, step: { atMs: 0, ...fields }, host, peer: host, afterward });
+    const step = { atMs: 0, ...fields };
+    apply({ ...this.stage, step, host, peer: host, afterward, atTheLatest: afterward });
   }
 
   /** Waits until the temporary faults have ended and nothing happens. Returns false if the cluster stays busy. */

@@ -80,10 +80,12 @@ void t.test('three nodes: two disks fail to store a term at different times', (t
 
 void t.test('four nodes and an arbitrator: a half starts no new term', (t) => {
   const s = scenario('abcd', { start: bootWithArbitrator });
-  const half = (letters: string, first: string): void => {
+  const half = (letters: string): void => {
     ring(s, letters);
-    connectArbitrator(s.c, node(s, first));
-    vote(s.c, node(s, first), 'ack');
+    for (const name of letters) {
+      connectArbitrator(s.c, node(s, name));
+      vote(s.c, node(s, name), 'ack');
+    }
   };
   ring(s, 'a', 'c', 'bd');
   stopDaemon(s, 'd');
@@ -92,13 +94,13 @@ void t.test('four nodes and an arbitrator: a half starts no new term', (t) => {
   ring(s, 'd', 'ad');
   stopDaemon(s, 'a');
   ring(s, 'd');
-  half('ab', 'a');
+  half('ab');
   t.equal(owners(s), 'a');
   s.c.slow.add('web stop');
   vote(s.c, node(s, 'a'), 'nack');
   s.c.slow.clear();
   powerOn(s, 'c');
-  half('cd', 'c');
+  half('cd');
   t.equal(owners(s), 'c');
   t.end();
 });

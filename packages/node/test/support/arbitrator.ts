@@ -52,6 +52,6 @@ function hear(c: Cluster, host: Host, message: QdeviceMessage): void {
 }
 
 export function vote(c: Cluster, host: Host, word: 'ack' | 'nack'): void {
-  const ringId = { nodeId: host.id, seq: c.ringSeq };
+  const ringId = { nodeId: host.machine.quorum.members[0]?.id ?? host.id, seq: c.ringSeq };
   hear(c, host, { kind: 'vote-info', seq: 1, vote: word, ringId });
 }

@@ -2,6 +2,7 @@
 import { instant } from '@holdfast/base';
 import {
   doesDeviceDecide,
+  hasGivenUpDeviceVote,
   isQuorumAwaitingDevice,
   isQuorumOnlyWaiting,
   quorum,
@@ -46,6 +47,25 @@ void t.test('a report is multicast if it is news, or if the members wait for it'
   ]);
   const without = nodeAfter({ nodes: 2 }, 'up 1');
   t.strictSame(step(without, { kind: 'device', cast: 'yes', ringSeq: 4 }), []);
+  t.end();
+});
+
+void t.test('a node has given up the vote if its own report ends the quorum', (t) => {
+  const masterWins = { ...FOUR, masterWins: true };
+  const lone = 'up 1,2; ack 1,2; split 1|2';
+  const rows: [string, Rules, string, Report, boolean][] = [
+    ['a lone node without a vote', { nodes: 2, device: 1 }, lone, 'none', true],
+    ['a lone node with the vote', { nodes: 2, device: 1 }, lone, 'yes', false],
+    ['a member of a half', FOUR, half('1,2'), 'none', true],
+    ['another member may have the vote', masterWins, half('1,2'), 'none', false],
+    ['a refusal counts for all', masterWins, half('1,2'), 'no', true],
+    ['a majority needs no vote', FOUR, majority('1'), 'no', false],
+  ];
+  for (const [why, rules, events, cast, expected] of rows) {
+    const node = nodeAfter(rules, events);
+    step(node, { kind: 'device', cast, ringSeq: node.ringSeq });
+    t.equal(hasGivenUpDeviceVote(node), expected, why);
+  }
   t.end();
 });
 

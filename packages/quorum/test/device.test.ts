@@ -113,5 +113,7 @@ void t.test('a device that is removed by a reload is no longer expected', (t) =>
   }
   nodes.act('reload');
   t.equal(nodes.say(), '{1,2}:Q t2/EV2/q1');
+  const sent = step(stateOf(nodes.machines, 1), { kind: 'tick' }, 600_000);
+  t.strictSame(sent, ['send device none'], 'its last vote still expires');
   t.end();
 });

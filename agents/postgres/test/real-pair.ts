@@ -33,8 +33,8 @@ export type FakeCluster = {
   readonly nodes: Set<string>;
   /** The error with which every change of the configuration is refused. */
   refusal?: string | undefined;
-  /** While true, queries of the configuration exceed any time limit that the agent sets for them. */
-  isSlow?: boolean;
+  /** The time that `cibadmin` is taken to need. A call with a shorter limit times out at once. */
+  slowMs?: number;
   resumePolicy?: string;
 };
 
@@ -180,7 +180,7 @@ export class RealPair {
       monotonicNow: () => performance.now() + this.skippedMs,
       run: (command, options) => {
         this.commands.push(command);
-        if (cluster.isSlow && command[0] === 'cibadmin' && options?.timeoutMs !== undefined)
+        if (command[0] === 'cibadmin' && (options?.timeoutMs ?? Infinity) < (cluster.slowMs ?? 0))
           return real.run(['sleep', '60'], { timeoutMs: 1 });
         return answerAsCluster(cluster, node, command) ?? real.run(placed(command), options);
       },

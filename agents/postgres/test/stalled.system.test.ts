@@ -13,11 +13,13 @@ void t.test('a standby survives a slow cluster and a stalled replay', { skip }, 
   const onStandby = (sql: string): Promise<string> => pair.sql('hatwo', sql, 5563);
   await pair.ask(cluster, 'hatwo', 'monitor', PROBE);
   await pair.must(cluster, 'haone', 'start');
-  await pair.must(cluster, 'haone', 'promote');
+  cluster.slowMs = 12_000;
+  const promoted = await pair.ask(cluster, 'haone', 'promote', { CRM_meta_timeout: '120000' });
+  t.match(promoted, { code: 0 }, 'a promotion waits for a slow change of the record');
 
-  cluster.isSlow = true;
+  cluster.slowMs = Infinity;
   t.match(await pair.ask(cluster, 'hatwo', 'start'), { code: 0 }, 'a start waits for the cluster');
-  cluster.isSlow = false;
+  cluster.slowMs = 0;
   await pair.untilRecorded(cluster, 'hatwo', 'complete');
 
   // Only the startup process can request a new WAL receiver.

@@ -36,8 +36,11 @@ type CibNode = {
   >;
 };
 
-/** A monitor must finish even if a member does not store the change. */
-const CHANGE_TIMEOUT_MS = 8000;
+/**
+ * A monitor must finish even if a member does not store the change. A promotion has more time and uses it, because the
+ * change may still take effect after a timeout, and the other node can then no longer be promoted either.
+ */
+const CHANGE_TIMEOUT = { leastMs: 8000, mostMs: 30_000, shareOfRemaining: 0.25 };
 const ATTEMPTS = 10;
 /** The exit code of cibadmin if the configuration has changed in the meantime. */
 const OLD_VERSION = 103;
@@ -142,11 +145,16 @@ export async function changePostgresRecord(
     if (changes.length === 0) return;
     const patch = `<diff format="2">${formatVersions(version)}${changes.join('')}</diff>`;
     const command = ['cibadmin', '--patch', '--xml-text', patch];
-    const ran = await world.run(command, { timeoutMs: CHANGE_TIMEOUT_MS });
+    const ran = await world.run(command, { timeoutMs: changeTimeoutMs(world) });
     if (ran.code === 0) return;
     if (ran.code !== OLD_VERSION || attempt === ATTEMPTS)
       throw new Error(`cannot change the cluster's record: ${describeFailedCommand(ran)}`);
   }
+}
+
+function changeTimeoutMs(world: PostgresWorld): number {
+  const { leastMs, mostMs, shareOfRemaining } = CHANGE_TIMEOUT;
+  return Math.min(mostMs, Math.max(leastMs, Math.floor(world.remainingMs() * shareOfRemaining)));
 }
 
 async function readVersion(world: PostgresWorld): Promise<XmlAttributes> {

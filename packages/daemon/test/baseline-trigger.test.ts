@@ -9,9 +9,10 @@ const recordOf = (node: string, fingerprint = 'a'): PreflightRecord => ({
 });
 
 void t.test('the baseline is recorded once for each change, and retried slowly', async (t) => {
-  const state = { now: 0, calls: 0, failures: 0, isBroken: false };
+  const state = { now: 0, calls: 0, failures: 0, isBroken: false, isIdle: true };
   const trigger = new BaselineTrigger({
     now: () => state.now,
+    isIdle: () => state.isIdle,
     record: () => {
       state.calls += 1;
       return Promise.resolve(state.isBroken ? fail('broken') : ok(undefined));
@@ -26,6 +27,9 @@ void t.test('the baseline is recorded once for each change, and retried slowly',
   t.equal(await callsAfter(one), 0, 'a node alone');
   t.equal(await callsAfter(one, two), 1);
   t.equal(await callsAfter(one, two), 1, 'no change');
+  state.isIdle = false;
+  t.equal(await callsAfter(edited, two), 1, 'resources are moving');
+  state.isIdle = true;
   t.equal(await callsAfter(edited, two), 2);
   await callsAfter(one);
   t.equal(await callsAfter(edited, two), 3, 'the peer has returned');
@@ -37,7 +41,12 @@ void t.test('the baseline is recorded once for each change, and retried slowly',
 void t.test('a comparison that has recorded the files is not repeated', async (t) => {
   let calls = 0;
   const record = () => Promise.resolve(ok((calls += 1)));
-  const trigger = new BaselineTrigger({ now: () => 0, record, onFailure: () => undefined });
+  const trigger = new BaselineTrigger({
+    now: () => 0,
+    isIdle: () => true,
+    record,
+    onFailure: () => undefined,
+  });
   const callsAfter = async (fingerprint: string, isListed: boolean): Promise<number> => {
     const records = [recordOf('haone', fingerprint)];
     trigger.onExamined(records);

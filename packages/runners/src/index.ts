@@ -14,7 +14,12 @@ export { createRunners, type Runners, type RunnersOptions } from './runners.ts';
 export { agentStateDirectory } from './ocf/state-directory.ts';
 export { writeAgentSecret } from './ocf/secrets.ts';
 export { createStandaloneRunner, type StandaloneRunner } from './ocf/standalone.ts';
-export { protectFromOomKiller, sharePriorityWith, spawnUnprotected } from './process/protection.ts';
+export {
+  protectFromOomKiller,
+  setPriorityQuietly,
+  sharePriorityWith,
+  spawnUnprotected,
+} from './process/protection.ts';
 export type { PreflightRequest } from './preflight/request.ts';
 export { fenceModuleCommand } from './fence/library-script.ts';
 export {

@@ -6,6 +6,7 @@ import { runFileCommand } from './file-command.ts';
 
 type Drivers = {
   readonly now: () => number;
+  readonly isIdle: () => boolean;
   readonly record: () => Promise<Result<unknown, string>>;
   readonly onFailure: (error: string) => void;
 };
@@ -29,15 +30,16 @@ export class BaselineTrigger {
   /**
    * Call this after a round, with this node's records and the other members that have reported. The first call records,
    * and a later one does if a member or one of the node's own digests has changed. A recording writes the baseline of
-   * both nodes. It examines nothing, so it cannot cause another round.
+   * both nodes. It examines nothing, so it cannot cause another round. It reads many files, which would prolong a move,
+   * so it is left to a round in an idle cluster.
    */
   async update(records: readonly PreflightRecord[], peers: readonly string[]): Promise<void> {
-    const { now, record, onFailure } = this.#drivers;
+    const { now, isIdle, record, onFailure } = this.#drivers;
     const fingerprints = new Map(records.map((each) => [each.resource, each.fingerprint]));
     const state = { peers, fingerprints };
     this.#examined = [];
     if (records.length === 0 || peers.length === 0) this.#recorded = undefined;
-    else if (!isDeepStrictEqual(state, this.#recorded) && now() >= this.#notBefore) {
+    else if (!isDeepStrictEqual(state, this.#recorded) && now() >= this.#notBefore && isIdle()) {
       this.#notBefore = Infinity;
       const result = await record();
       if (result.ok) this.#recorded = state;

@@ -48,6 +48,7 @@ export class PreflightWatch {
   readonly #peers = new Map<string, readonly PreflightRecord[]>();
   readonly #baseline = new BaselineTrigger({
     now: monotonicNow,
+    isIdle: () => this.#isIdle(),
     record: () => runBaselineCommand(this.#driver.parts.root),
     onFailure: (error) => {
       const text = `could not record which files are equal on the nodes: ${error}`;

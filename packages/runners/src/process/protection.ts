@@ -80,7 +80,7 @@ function withoutOomProtection<Child>(spawn: () => Child): Child {
   }
 }
 
-function setPriorityQuietly(pid: number, nice: number): void {
+export function setPriorityQuietly(pid: number, nice: number): void {
   try {
     setPriority(pid, nice);
   } catch {

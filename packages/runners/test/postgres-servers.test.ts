@@ -33,6 +33,7 @@ void t.test('a PAF database without a synchronous standby is not ready', async (
     const inspection = new Inspection(request({ op }), {
       run: () => Promise.resolve({ code: 0, stdout: '', stderr: '', failure: undefined }),
       ...{ env: {}, signal: new AbortController().signal, processesOf: () => [] },
+      mayBeRunning: () => false,
     });
     await examinePafReplication(inspection);
     return inspection.problems;

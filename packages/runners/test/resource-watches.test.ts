@@ -14,6 +14,7 @@ type Driven = {
   readonly reports: string[];
   readonly queries: ProcessQuery[];
   readonly watchedPids: () => readonly number[];
+  readonly mayBeRunning: () => boolean;
   readonly exit: (pid: number) => void;
   /** Begins an operation, and returns a function that ends it. With `pids`, the agent is a plugin. */
   readonly begin: (task: string) => (ending?: Ending) => void;
@@ -40,6 +41,7 @@ function driven(reportPauseMs?: number): Driven {
     reports,
     queries,
     watchedPids: () => [...listeners.keys()],
+    mayBeRunning: () => watches.mayBeRunning(operation('ocf:test:web', 'start').resource),
     exit: (pid) => {
       listeners.get(pid)?.();
       listeners.delete(pid);
@@ -55,6 +57,19 @@ function driven(reportPauseMs?: number): Driven {
     },
   };
 }
+
+void t.test('a resource may be running from its start until its stop has ended', (t) => {
+  const { begin, mayBeRunning } = driven();
+  const states = [mayBeRunning()];
+  for (const task of ['start', 'stop']) {
+    const end = begin(task);
+    states.push(mayBeRunning());
+    end({ pids: [] });
+    states.push(mayBeRunning());
+  }
+  t.same(states, [false, true, true, true, false]);
+  t.end();
+});
 
 void t.test('an exit during an operation is reported only if it still matters afterward', (t) => {
   const table: readonly (readonly [why: string, task: string, Ending, reports: number])[] = [

@@ -106,6 +106,13 @@ export class ResourceWatches {
     return processes.flatMap(({ id, exit }) => (exit === undefined ? id.pid : []));
   }
 
+  /** Returns true from the beginning of a start until the end of a stop, even if no process has been declared. */
+  mayBeRunning(resource: string): boolean {
+    const isChange = ({ op }: Run): boolean =>
+      op.resource === resource && isStateChangingOperation(op.task);
+    return this.#watches.has(resource) || this.#runs.values().some(isChange);
+  }
+
   hasExit(resource: string): boolean {
     const processes = [...(this.#watches.get(resource)?.processes.values() ?? [])];
     return processes.some(({ exit }) => exit !== undefined);

@@ -21,6 +21,8 @@ export type InspectionHost = {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Returns the PIDs of a resource's main processes on this node. */
   readonly processesOf: (resource: string) => readonly number[];
+  /** Returns true if the resource is starting, running or stopping on this node now. The request may be older. */
+  readonly mayBeRunning: (resource: string) => boolean;
 };
 
 const RESPONSE_MS = 4000;

@@ -4,7 +4,7 @@ import { networkInterfaces } from 'node:os';
 import { isInSubnet } from '@holdfast/base/addresses';
 import type { Inspection } from './inspection.ts';
 import { isProvided, otherResources } from './provided.ts';
-import { type Endpoint, readKernelFile } from './sockets.ts';
+import { type Endpoint, readKernelFile, readListeners } from './sockets.ts';
 import { ownSockets } from './own-sockets.ts';
 
 type Link = {
@@ -51,19 +51,32 @@ export async function checkPort(
 ): Promise<void> {
   const { request, host } = inspection;
   if (request.isActive || (protocol === 'udp' && SHARED_UDP_PORTS.includes(port))) return;
-  const rival = (await inspection.listeners(protocol)).find(
-    (each) => each.port === port && overlaps(each.address, address),
-  );
+  const isRival = (each: Endpoint): boolean =>
+    each.port === port && overlaps(each.address, address);
+  const rival = (await inspection.listeners(protocol)).find(isRival);
   if (rival === undefined) return;
   const name = `${protocol.toUpperCase()} port ${port}`;
   const { stdout } = await host.run(['ss', '-Hlnp', `--${protocol}`, `sport = :${port}`]);
-  for (const { op } of request.resources) {
-    if (!(await ownSockets(host, host.processesOf(op.resource))).has(rival.socket)) continue;
-    inspection.unknown.add(`${name} is in use by the resource ${op.resource}`);
+  const owner = await resourceWithSocket(inspection, rival.socket);
+  if (owner !== undefined) {
+    inspection.unknown.add(`${name} is in use by the resource ${owner}`);
     return;
   }
+  // A resource that has stopped since the listeners were read has no processes that could claim its socket.
+  if (!(await readListeners(protocol)).some(isRival)) return;
   const [, holder = 'another program'] = /users:\(\("([^"]+)/.exec(stdout) ?? [];
   inspection.problem('port-in-use', `${name} is in use by ${holder}`);
+}
+
+/** A resource may have started since the request was made, and its processes are known only after its first monitor. */
+async function resourceWithSocket(
+  { request, host }: Inspection,
+  socket: string,
+): Promise<string | undefined> {
+  if (host.mayBeRunning(request.op.resource)) return request.op.resource;
+  for (const { op } of request.resources)
+    if ((await ownSockets(host, host.processesOf(op.resource))).has(socket)) return op.resource;
+  return undefined;
 }
 
 /** Checks an address on which the service would listen. */

@@ -124,6 +124,7 @@ export class PreflightRunner {
       signal,
       env,
       processesOf: (id) => watches.processesOf(id),
+      mayBeRunning: (id) => watches.mayBeRunning(id),
     };
   }
 

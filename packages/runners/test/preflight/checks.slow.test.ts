@@ -80,6 +80,22 @@ void t.test('a port is in use only if the addresses overlap', async (t) => {
   t.equal(codes(await inspect(need, { isActive: true })), '');
 });
 
+void t.test('a resource that starts or stops does not block its own port', async (t) => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  t.teardown(() => server.close());
+  const need = { kind: 'port', port: (server.address() as AddressInfo).port } as const;
+  const starting = await inspect(need, {}, { mayBeRunning: () => true });
+  t.equal(codes(starting), '');
+  t.match([...starting.unknown], [/is in use by the resource/]);
+  const stop = (): readonly number[] => {
+    server.close();
+    return [];
+  };
+  const resources = [{ op: starting.request.op, isActive: false }];
+  t.equal(codes(await inspect(need, { resources }, { processesOf: stop })), '');
+});
+
 void t.test('another resource may provide a device or an address', async (t) => {
   const resources = [
     operation('ocf:holdfast:volume', 'preflight', { resource: resourceId('disk') }),

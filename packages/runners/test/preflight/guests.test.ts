@@ -25,6 +25,7 @@ END`);
           return Promise.resolve({ code: 0, stdout, stderr: '', failure: undefined });
         },
         ...{ env: {}, signal: new AbortController().signal, processesOf: () => [] },
+        mayBeRunning: () => false,
       },
     );
     await examineGuest(inspection, true);

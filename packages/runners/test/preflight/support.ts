@@ -5,7 +5,7 @@ import { hostAgentContext, type Need } from '@holdfast/agent';
 import { processHost } from '@holdfast/agent/process';
 import type { PreflightRequest } from '@holdfast/runners';
 import type { Test } from 'tap';
-import { Inspection } from '#src/preflight/inspection.js';
+import { Inspection, type InspectionHost } from '#src/preflight/inspection.js';
 import { checkNeed } from '#src/preflight/needs.js';
 import { operation } from '../support.ts';
 
@@ -35,11 +35,13 @@ export function request(more: Partial<PreflightRequest> = {}): PreflightRequest 
 export async function inspect(
   need: Need,
   more: Partial<PreflightRequest> = {},
+  ofHost: Partial<InspectionHost> = {},
 ): Promise<Inspection> {
   const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' };
   const { run } = hostAgentContext(processHost, { env, stateFolder: '', log: () => undefined });
   const { signal } = new AbortController();
-  const inspection = new Inspection(request(more), { run, env, signal, processesOf: () => [] });
+  const host = { run, env, signal, processesOf: () => [], mayBeRunning: () => false, ...ofHost };
+  const inspection = new Inspection(request(more), host);
   await checkNeed(inspection, need);
   return inspection;
 }

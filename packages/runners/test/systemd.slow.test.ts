@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { milliseconds } from '@holdfast/base';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import type { OperationResult } from '@holdfast/executor';
 import t, { type Test } from 'tap';
 import { type FakeSystemd, fakeSystemd } from './fake-systemd.ts';
@@ -145,6 +146,30 @@ test('a unit has a world-readable drop-in from its start until its stop', async 
   t.equal(statSync(dropIn).mode & 0o777, 0o644);
   await run('web', 'stop');
   t.notOk(existsSync(dropIn));
+});
+
+function reloadsOf(systemd: FakeSystemd): number {
+  return systemd.calls().filter((call) => call === 'daemon-reload').length;
+}
+
+test('consecutive stops share a reload, except during a shutdown', async (t, { systemd, run }) => {
+  const units = ['a', 'b', 'c', 'd', 'e'].map((name) => `${name}.service`);
+  for (const unit of units) systemd.set(unit, 'loaded', 'inactive');
+  await Promise.all(units.map((unit) => run(unit, 'start')));
+  systemd.calls();
+  await run('a', 'stop');
+  await eventually('the postponed reload runs', () => reloadsOf(systemd) === 1);
+  systemd.set('shutdown.target', 'loaded', 'inactive');
+  systemd.setProperties('shutdown.target', { Job: 1 });
+  await run('b', 'stop');
+  t.equal(reloadsOf(systemd), 1, 'a shutdown');
+  systemd.setProperties('shutdown.target', {});
+  await run('c', 'stop');
+  t.equal(reloadsOf(systemd), 0, 'other stops may follow');
+  await run('c', 'monitor');
+  t.equal(reloadsOf(systemd), 1, 'a probe does not see the old drop-in');
+  for (const name of ['d', 'e']) await run(name, 'stop');
+  t.equal(reloadsOf(systemd), 1, 'the last unit');
 });
 
 test('units and init scripts say who they are, so that they can be configured', async (t, {

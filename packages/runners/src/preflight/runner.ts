@@ -25,6 +25,7 @@ import { locatedOcfAgent, runOcfScript } from '../ocf/runner.ts';
 import { hideSecrets } from '../ocf/secrets.ts';
 import { printableLine } from '../output/printable-text.ts';
 import { initScriptCandidates } from '../systemd/init-scripts.ts';
+import { finishReloads } from '../systemd/unit-commands.ts';
 import { isDoneWithin } from '../time-limit.ts';
 import { FirewallTests } from './firewall.ts';
 import { guestRunner } from './guests.ts';
@@ -173,12 +174,14 @@ export class PreflightRunner {
   async #examineService(inspection: Inspection, { agent }: Operation): Promise<void> {
     const { units, programs, root } = this.#tools;
     const unit = units.unitOf(agent);
-    if (unit !== undefined)
+    if (unit !== undefined) {
+      await finishReloads(this.#tools);
       return examineUnit(
         inspection,
         unit,
         otherResources(inspection.request).flatMap((each) => units.unitOf(each.agent) ?? []),
       );
+    }
     const script = programs.lastPath(initScriptCandidates(root, agent.type));
     await checkNeed(inspection, {
       kind: 'program',

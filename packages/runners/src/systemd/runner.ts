@@ -94,8 +94,12 @@ async function findUnit(run: UnitRun): Promise<UnitProperties | undefined> {
   return unit === undefined || !isUnitDown(unit) ? unit : load(run);
 }
 
-/** A start uses the current unit file. The unit of a new init script is generated only by a reload. */
+/**
+ * A start uses the current unit file. The unit of a new init script is generated only by a reload. A probe may take
+ * control of the unit, so it must not see the drop-in of an earlier run.
+ */
 async function load({ work, op, name }: UnitRun): Promise<UnitProperties | undefined> {
+  if (op.task === 'monitor' && op.intervalMs === 0) await work.finishReloads();
   const unit = await work.look(name);
   const isMissing = unit?.LoadState === 'not-found';
   const isOutdated =
@@ -173,8 +177,7 @@ async function stop(run: UnitRun, unit: UnitProperties): Promise<OperationResult
   revokeUnlessLifted(run, family);
   tools.units.exits.forget(unit.Id);
   storeAliasTarget(tools.stateFolder, name, undefined);
-  // During a shutdown, this also releases the units that this one follows, which another agent may have to stop.
-  if (tools.units.dropIns.remove([unit.Id, name])) await work.reload();
+  if (tools.units.dropIns.remove([unit.Id, name])) await work.reloadAfterStop();
   return success();
 }
 

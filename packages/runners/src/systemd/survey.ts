@@ -120,8 +120,8 @@ function liftGuards(tools: AgentRunnerTools): void {
 
 async function releaseUnits(tools: AgentRunnerTools): Promise<void> {
   tools.units.isReleased = true;
-  if (!tools.units.dropIns.remove(ownDropIns(tools))) return;
-  await withSystemd(tools, (work) => work.reload());
+  const wereControlled = tools.units.dropIns.remove(ownDropIns(tools));
+  await withSystemd(tools, (work) => (wereControlled ? work.reload() : work.finishReloads()));
 }
 
 /** A node with its own root directory shares systemd with the host, so the drop-ins may be another daemon's. */

@@ -85,11 +85,23 @@ export class SystemdUnitCommands {
   }
 
   /** Makes systemd read the changed drop-ins. A kill ends only the wait, because other operations share the reload. */
-  async reload(): Promise<void> {
-    await this.#untilKilled<unknown>((resolve) => {
-      void this.#shared.reloads.request().then(resolve);
-      return resolve.bind(undefined, undefined);
-    });
+  reload(): Promise<void> {
+    return this.#waitFor(() => this.#shared.reloads.request());
+  }
+
+  /** Resolves when systemd has forgotten the drop-ins of all stopped units. */
+  finishReloads(): Promise<void> {
+    return this.#waitFor(() => this.#shared.reloads.finish());
+  }
+
+  /**
+   * Makes systemd forget the drop-ins of a stopped unit. Stops share one reload, which the last unit of the node
+   * runs at once. So does a shutdown, to release the units that this one follows, which another agent may have to stop.
+   */
+  async reloadAfterStop(): Promise<void> {
+    this.#shared.reloads.postpone();
+    if (this.#tools.units.dropIns.list().length === 0 || (await this.isHostStopping()))
+      await this.reload();
   }
 
   /** Reads a unit's properties, retrying if systemd does not respond. */
@@ -158,6 +170,13 @@ export class SystemdUnitCommands {
     });
   }
 
+  async #waitFor(shared: () => Promise<unknown>): Promise<void> {
+    await this.#untilKilled<unknown>((resolve) => {
+      void shared().then(resolve);
+      return resolve.bind(undefined, undefined);
+    });
+  }
+
   /** `begin` starts the work, and returns a function that makes it finish early. */
   async #untilKilled<Value>(
     begin: (resolve: (value: Value | undefined) => void) => () => void,
@@ -198,6 +217,11 @@ type Shared = { readonly states: SystemdUnitStates; readonly reloads: SystemdRel
 
 /** One instance is shared by all operations of a node's runners. */
 const known = new WeakMap<AgentRunnerTools['host'], Shared>();
+
+/** For code that queries systemd by other means, and that has its own time limit. */
+export async function finishReloads(tools: AgentRunnerTools): Promise<void> {
+  await known.get(tools.host)?.reloads.finish();
+}
 
 function sharedOf(tools: AgentRunnerTools, systemctl: string): Shared {
   return known.getOrInsertComputed(tools.host, () => {

@@ -1,11 +1,11 @@
 /** The state of one preflight check: its access to the host, and what it has found so far. */
-import { readFileSync } from 'node:fs';
 import type { AgentContext } from '@holdfast/agent';
-import { isBelow, type Mount, readMounts } from '@holdfast/base';
+import { isBelow, type Mount } from '@holdfast/base';
 import { isLongText, readDigest, readText } from './contents.ts';
 import type { Launch } from './launch.ts';
 import { type FoundPath, HostPaths } from './paths.ts';
 import type { PreflightFindings, PreflightRequest } from './request.ts';
+import { roundReads } from './round-reads.ts';
 import { type Endpoint, type Listener, readListeners } from './sockets.ts';
 import { shortDigest } from './summaries.ts';
 
@@ -32,7 +32,7 @@ export class Inspection {
   readonly request: PreflightRequest;
   readonly host: InspectionHost;
   readonly paths: HostPaths;
-  readonly mounts: readonly Mount[] = readMounts(readFileSync('/proc/self/mountinfo', 'utf8'));
+  readonly mounts: readonly Mount[];
   /** The circumstances of the commands that an agent runs. */
   readonly asAgent: Launch;
   readonly problems: Problem[] = [];
@@ -79,7 +79,9 @@ export class Inspection {
       const { code, stderr } = await host.run(['stat', '-f', path], options);
       return code === 0 || stderr.includes('Permission denied');
     };
-    this.paths = new HostPaths({ mounts: this.mounts, signal: host.signal, responds });
+    const reads = roundReads(request);
+    this.mounts = reads.mounts;
+    this.paths = new HostPaths({ ...reads, signal: host.signal, responds });
   }
 
   problem(code: string, message: string): void {

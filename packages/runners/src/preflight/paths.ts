@@ -5,9 +5,9 @@
  * unmount it would obstruct, or a network filesystem that has not just responded to a child process.
  */
 import type { Stats } from 'node:fs';
-import { lstat, readlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { isBelow, isRemoteType, type Mount } from '@holdfast/base';
+import { isBelow, isRemoteType } from '@holdfast/base';
+import type { RoundReads } from './round-reads.ts';
 
 export type FoundPath = {
   readonly kind: 'found';
@@ -29,8 +29,7 @@ export type PathState =
       readonly hasFailed?: true;
     };
 
-type Drivers = {
-  readonly mounts: readonly Mount[];
+type Drivers = RoundReads & {
   readonly signal: AbortSignal;
   readonly responds: (mountPoint: string) => Promise<boolean>;
 };
@@ -121,10 +120,11 @@ export class HostPaths {
       path !== '/' && this.#mountPoints.has(path) ? await this.#barrier(path) : undefined;
     if (barrier !== undefined) return barrier;
     try {
-      const stats = await lstat(path);
-      if (!stats.isSymbolicLink()) return { kind: 'found', path, stats, parent };
+      const entry = await this.#drivers.entry(path);
+      if (entry === undefined) return { kind: 'missing', path, parent };
+      const { stats, target } = entry;
+      if (target === undefined) return { kind: 'found', path, stats, parent };
       if (links >= LINKS_MAX) return { kind: 'missing', path, parent };
-      const target = await readlink(path);
       const followed = await this.trace(
         target.startsWith('/') ? target : `${dirname(path)}/${target}`,
         links + 1,
@@ -133,7 +133,6 @@ export class HostPaths {
       return followed.state;
     } catch (cause) {
       const { code = '' } = cause as NodeJS.ErrnoException;
-      if (['ENOENT', 'ENOTDIR'].includes(code)) return { kind: 'missing', path, parent };
       const kind = ['EIO', 'ESTALE'].includes(code) ? 'unresponsive' : 'unknown';
       return { kind, path, why: `cannot be examined (${code})`, hasFailed: true };
     }

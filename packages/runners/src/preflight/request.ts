@@ -34,7 +34,10 @@ export type PreflightPeer = {
 };
 
 export type PreflightRequest = LocalResource & {
-  /** All primitives, including this one. They may provide the mounts, devices and addresses that it needs. */
+  /**
+   * All primitives, including this one. They may provide the mounts, devices and addresses that it needs. Requests
+   * with the same array form a round, and share their lookups of paths.
+   */
   readonly resources: readonly LocalResource[];
   /** The paths in the meta-attribute `shared-files`. */
   readonly sharedFiles: readonly string[];

@@ -5,8 +5,9 @@ import { readMounts, resourceId } from '@holdfast/base';
 import t from 'tap';
 import { checkLearned } from '#src/preflight/learned.js';
 import { HostPaths } from '#src/preflight/paths.js';
+import { roundReads } from '#src/preflight/round-reads.js';
 import { operation } from '../support.ts';
-import { codes, inspect, place } from './support.ts';
+import { codes, inspect, place, request } from './support.ts';
 
 const SETUP = String.raw`
 mkdir -m 777 logs made; cp /bin/sleep server; cp server python3; cp server hook
@@ -116,9 +117,19 @@ void t.test('another resource may provide a device or an address', async (t) => 
   t.same([await find({}), await find({ resources })], ['device-missing,address-missing', '']);
 });
 
+void t.test('the checks of one round share a lookup, and the next round repeats it', async (t) => {
+  const { directory, sh } = place(t);
+  const [first, next] = [request(), request()];
+  t.equal(await roundReads(first).entry(`${directory}/file`), undefined);
+  sh('touch file');
+  t.equal(await roundReads({ ...first }).entry(`${directory}/file`), undefined);
+  t.ok(await roundReads(next).entry(`${directory}/file`));
+});
+
 void t.test('a network filesystem that does not respond is not entered', async (t) => {
   const mounts = readMounts('2 1 0:9 / /etc rw - nfs4 server:/ rw');
   const paths = new HostPaths({
+    ...roundReads(request()),
     mounts,
     signal: new AbortController().signal,
     responds: () => Promise.resolve(false),

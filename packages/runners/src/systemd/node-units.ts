@@ -3,6 +3,7 @@ import { realpath } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { type AgentName, systemdUnitName } from '@holdfast/base';
 import { readTextIfPresent, statIfPresent } from '../metadata/files.ts';
+import { DormantUnits } from './dormant-units.ts';
 import { UnitDropIns } from './drop-ins.ts';
 import { type GuardedResource, UnitGuards } from './guards/guards.ts';
 import { UnitExits } from './unit-exits.ts';
@@ -29,6 +30,7 @@ export type ConfiguredService = GuardedResource & {
 const REDIRECTION = ['/run/systemd/system', '/lib/lsb/init-functions.d/40-systemd'];
 
 export class NodeUnits {
+  readonly dormant: DormantUnits;
   readonly dropIns: UnitDropIns;
   readonly guards: UnitGuards;
   readonly exits = new UnitExits();
@@ -47,6 +49,7 @@ export class NodeUnits {
   readonly #observers = new Set<Set<string>>();
 
   constructor(directory: string | undefined, root: string) {
+    this.dormant = new DormantUnits(root);
     this.stamps = new TimerStamps(root);
     this.guards = new UnitGuards(root);
     this.dropIns = new UnitDropIns(directory);

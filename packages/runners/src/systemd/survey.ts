@@ -4,6 +4,7 @@
  */
 import { note } from '@holdfast/base';
 import { readUnitContainers, type UnitContainers } from './compose-units.ts';
+import type { LookAtUnit } from './dormant-units.ts';
 import { DAEMON_UNIT } from './drop-ins.ts';
 import { writeGuardedContainers } from './guards/containers.ts';
 import { databaseClaims } from './guards/databases.ts';
@@ -57,11 +58,12 @@ function surveyUnits(tools: AgentRunnerTools): Promise<readonly UnitWarning[] | 
     if (named.length === 0) await guardContainers(tools, []);
     if (!hasUnits && (unplaced.length === 0 || !tools.units.dropIns.hasDirectory())) return [];
     return withSystemd(tools, async (work) => {
+      const look = await tools.units.dormant.reader(work);
       const [isStopping, daemon, ofUnplaced, ...read] = await Promise.all([
         work.isHostStopping(),
         work.look(DAEMON_UNIT),
         unplacedClaims(tools, work),
-        ...named.map((each) => examine(work, each)),
+        ...named.map((each) => examine(work, look, each)),
       ]);
       const examined = read.filter((each) => each !== undefined);
       if (daemon === undefined || ofUnplaced === undefined || examined.length < named.length)
@@ -132,7 +134,7 @@ function ownDropIns({ root, units }: AgentRunnerTools): readonly string[] {
 async function namedUnits(tools: AgentRunnerTools): Promise<readonly Named[]> {
   const named: Named[] = [];
   for (const service of tools.configuredServices?.() ?? []) {
-    await locateService(tools, service.agent);
+    if (service.agent.class !== 'systemd') await locateService(tools, service.agent);
     const unit = tools.units.unitOf(service.agent);
     const name = unit ?? scriptUnitName(service.agent.type);
     const isScript = unit === undefined;
@@ -142,8 +144,12 @@ async function namedUnits(tools: AgentRunnerTools): Promise<readonly Named[]> {
   return named;
 }
 
-async function examine(work: SystemdUnitCommands, named: Named): Promise<Examined | undefined> {
-  const unit = await work.look(named.name);
+async function examine(
+  work: SystemdUnitCommands,
+  look: LookAtUnit,
+  named: Named,
+): Promise<Examined | undefined> {
+  const unit = await look(named.name);
   if (unit === undefined) return undefined;
   const [family, neighbors, containers, automounts] = await Promise.all([
     work.family(unit),

@@ -28,7 +28,7 @@ export const UNIT_PROPERTIES = [
   ...['TimeoutStartUSec', 'TimeoutStopUSec', 'TimeoutUSec', 'RuntimeMaxUSec'],
   ...['ExecCondition', 'ExecStartPre', 'ExecStart', 'ExecStartPost'],
   ...['ExecStopPre', 'ExecStop', 'ExecStopPost'],
-  ...['SourcePath', 'WorkingDirectory'],
+  ...['FragmentPath', 'DropInPaths', 'SourcePath', 'WorkingDirectory'],
   ...['Persistent', 'RandomizedDelayUSec'],
   ...['TimersCalendar', 'TimersMonotonic', 'LastTriggerUSecMonotonic'],
   ...['InactiveEnterTimestampMonotonic', 'InactiveExitTimestampMonotonic'],

@@ -14,7 +14,10 @@ import {
 
 export type HealthVerdict = { readonly status: 200 | 404 | 503; readonly word: string };
 
-type Local = Pick<CrmStatus, 'cluster' | 'found'> & { readonly serving: NodeServing };
+type Local = Pick<CrmStatus, 'found'> & {
+  readonly cluster: { readonly node: string; readonly quorum: { readonly quorate: boolean } };
+  readonly serving: NodeServing;
+};
 
 /** Returns the word of the first problem that applies, or else `word`. */
 function verdictOf(word: string, problems: Readonly<Record<string, boolean>>): HealthVerdict {
@@ -37,7 +40,7 @@ export function nodeHealth(local: Local): HealthVerdict {
   return verdictOf('online', { ...membershipProblems(local), standby: node?.isStandby === true });
 }
 
-export function clusterHealth(local: Local): HealthVerdict {
+export function clusterHealth(local: Local & Pick<CrmStatus, 'cluster'>): HealthVerdict {
   const { found } = local;
   const primitives = found.resources.flatMap(primitivesOf);
   return verdictOf('healthy', {

@@ -31,8 +31,7 @@ function hideEscaped(text: string): string {
 }
 
 function showEscaped(text: string): string {
-  return Array.from(text, (letter) => {
-    const code = letter.codePointAt(0) ?? 0;
-    return code >= HIDDEN && code <= HIDDEN + 0xffff ? String.fromCharCode(code - HIDDEN) : letter;
-  }).join('');
+  return text.replace(/[\u{f0000}-\u{fffff}]/gu, (letter) =>
+    String.fromCharCode((letter.codePointAt(0) ?? 0) - HIDDEN),
+  );
 }

@@ -29,7 +29,7 @@ import { isProcessEffect, performProcessEffect, type ProcessEffect } from './pro
 import { performRingEffect } from './ring-effects.ts';
 import { ChangeWatch } from './change-watch.ts';
 import { ChangeTimes } from '../members/change-times.ts';
-import { isRoutineMonitorStep } from './routine-steps.ts';
+import { isRoutineMonitorStep, isVoidAttributeStep } from './routine-steps.ts';
 import { LostNodes } from '../members/lost-nodes.ts';
 import { NodeDiagnostics } from '../members/diagnostics.ts';
 import {
@@ -201,8 +201,10 @@ export class NodeDriver {
     }
     this.changeTimes.onQuorum(this.parts.node.controller.quorum, wallClockNow);
     this.diagnostics.update();
-    this.changes.onStep(input, effects);
-    if (!isRoutineMonitorStep(input, effects)) this.readiness.update();
+    if (!isVoidAttributeStep(input, effects)) {
+      this.changes.onStep(input, effects);
+      if (!isRoutineMonitorStep(input, effects)) this.readiness.update();
+    }
     this.rehearsal.update();
     this.watchdogs.update();
   }

@@ -5,6 +5,7 @@ const measure = 'idle';
 
 export const IDLE_FIGURES = {
   cpu: { measure, what: 'CPU of an idle pair', unit: '%' },
+  memory: { measure, what: 'memory of an idle pair', unit: 'MB' },
   flushes: { measure, what: "flushes of a database's disk", unit: 'per hour' },
   // The server writes the same under both products, so the excess is the agent's write probe, at first 900 MB.
   written: { measure, what: "writes to a database's disk", unit: 'MB per day', excessUnit: 900 },

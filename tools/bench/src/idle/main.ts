@@ -11,7 +11,7 @@ import {
 } from '../postgres/cluster.ts';
 import { COMPARISON_OPTIONS, comparePairs, type PairMeasure } from '../runtime/comparison.ts';
 import type { BenchmarkedPair } from '../runtime/pair.ts';
-import { machineCpuSeconds } from '../runtime/usage.ts';
+import { endedProcessesCpuSeconds, machineCpuSeconds, machineMemoryMb } from '../runtime/usage.ts';
 import { IDLE_FIGURES } from './figures.ts';
 
 const USAGE = `npm run bench -- idle [--check] [--rounds N] [--json]
@@ -38,13 +38,17 @@ const CREATE_DISK = `set -e; truncate -s 2G /var/lib/disk.img
 /** The fields of a block device's `stat` file, and the size of its sectors. */
 const STAT = { sectorsWritten: 6, flushes: 15, sectorBytes: 512 };
 
-type Counters = Readonly<Record<'atMs' | 'cpuSeconds' | 'flushes' | 'bytes', number>>;
+type Counters = Readonly<
+  Record<'atMs' | 'cpuSeconds' | 'daemonSeconds' | 'flushes' | 'bytes', number>
+>;
 
-/** The counters of the disk are those of the primary. */
+/** The counters of the disk and the daemons are those of the primary. The daemons' time excludes their agents'. */
 async function readCounters(pair: BenchmarkedPair, primary: string): Promise<Counters> {
   const text = await pair.run(primary, `cat /sys/dev/block/$(mountpoint -d ${DISK})/stat`);
   const fields = text.trim().split(/ +/).map(Number);
+  const own = await pair.processNamespaces([primary]);
   return {
+    daemonSeconds: machineCpuSeconds(own) - endedProcessesCpuSeconds(own),
     cpuSeconds: machineCpuSeconds(await pair.processNamespaces()),
     atMs: monotonicNow(),
     flushes: fields[STAT.flushes] ?? NaN,
@@ -64,7 +68,7 @@ async function measureQuery(
   const after = await readCounters(pair, primary);
   const [user = NaN, system = NaN] = times.split(' ').map(Number);
   const idleMs = idleShare * (after.atMs - before.atMs);
-  return (1000 * (user + system + after.cpuSeconds - before.cpuSeconds) - idleMs) / QUERIES;
+  return (1000 * (user + system + after.daemonSeconds - before.daemonSeconds) - idleMs) / QUERIES;
 }
 
 const measure: PairMeasure = async (pair, whenAllAreReady) => {
@@ -82,9 +86,10 @@ const measure: PairMeasure = async (pair, whenAllAreReady) => {
     (1000 * (after[name] - before[name])) / (after.atMs - before.atMs);
   return {
     cpu: 100 * perSecond('cpuSeconds'),
+    memory: machineMemoryMb(await pair.processNamespaces()),
     flushes: 3600 * perSecond('flushes'),
     written: (86_400 * perSecond('bytes')) / 1e6,
-    isActive: await measureQuery(pair, primary, perSecond('cpuSeconds')),
+    isActive: await measureQuery(pair, primary, perSecond('daemonSeconds')),
   };
 };
 

@@ -7,7 +7,7 @@ import { clusterHealth, isServiceActive, nodeHealth, resourceHealth } from '#src
 import { statisticsMetrics } from '#src/statistics.js';
 import { verdictMetrics } from '#src/verdict.js';
 
-type Local = Parameters<typeof nodeHealth>[0];
+type Local = Parameters<typeof clusterHealth>[0];
 type Given = {
   readonly node?: string;
   readonly quorate?: boolean;

@@ -36,6 +36,10 @@ const READ_SETTINGS = [
 ];
 const COMMAND_LINE_SETS_COMMIT = `pg_read_file('postmaster.opts') ~ '"synchronous_commit=(on|remote_apply)"'`;
 
+/** Each use of these views would format every setting, or parse the configuration files, again. */
+const READ_ONCE = `with pg_settings as (select name, setting, source, boot_val from pg_settings),
+  pg_file_settings as (select name, setting, seqno from pg_file_settings)`;
+
 const CONFIGURATION = selectJsonObject({
   settings: `(select json_object_agg(name, setting) from pg_settings where name in ${names(READ_SETTINGS)})`,
   // An override for the agent's own role or database hides the server-wide value.
@@ -55,8 +59,9 @@ export async function readPostgresConfiguration(
   world: PostgresWorld,
   server: PostgresProcess,
 ): Promise<PostgresConfiguration> {
+  const answer = await executePostgres(world, server, `${READ_ONCE} ${CONFIGURATION}`);
   // The cast is safe because the query above defines the object's fields.
-  return JSON.parse(await executePostgres(world, server, CONFIGURATION)) as PostgresConfiguration;
+  return JSON.parse(answer) as PostgresConfiguration;
 }
 
 /** Returns true if a commit with this value waits until the synchronous standbys have flushed it. */

@@ -60,13 +60,20 @@ void t.test('calls with an expression, a patch or a CIB file run in the thread',
   };
   for (const line of [
     'cibadmin -Q -A //a',
+    'cibadmin -Q --no-children -A //a[//b]',
+    'cibadmin --delete --no-children -A //a',
     'cibadmin --patch -p',
     'crm_diff',
     'crm_attribute -P a',
   ])
     t.ok(isLong(line), line);
   t.ok(isLong('crm_mon -1', { CIB_file: 'cib.xml' }));
-  for (const line of ['cibadmin -Ql', 'crm_attribute -n a', 'crm_mon -1'])
+  for (const line of [
+    'cibadmin -Ql',
+    'cibadmin -Q --no-children -A //node_state',
+    'crm_attribute -n a',
+    'crm_mon -1',
+  ])
     t.notOk(isLong(line), line);
   t.end();
 });

@@ -86,10 +86,9 @@ export function planToolCall(call: ToolCall): ToolCallPlan {
   const read = optionsOf(call, tool);
   if (!read.ok) return SHORT_CALL;
   const options = read.value;
-  const { isLong = [] } = tool;
   const limit = parseDuration(tool.timeLimit?.(options) ?? '0');
   return {
-    isLong: isLong === true || cibFileOf(call) !== undefined || isLong.some(options.has),
+    isLong: cibFileOf(call) !== undefined || tool.isLong?.(options) === true,
     isLocal: tool.isLocal?.(options) === true,
     limitMs: limit.ok && limit.value > 0 ? Math.min(limit.value, TOOL_WAIT_MS_MAX) : undefined,
   };

@@ -15,11 +15,8 @@ type Definition<Table extends OptionTable> = {
     call: ToolCall,
     options: ToolOptions<keyof Table & string>,
   ) => ToolSteps<ToolResult>;
-  /**
-   * Marks calls whose run time depends on the caller's input: all calls if true, otherwise those with one of these
-   * options.
-   */
-  readonly isLong?: true | readonly string[];
+  /** Marks calls whose run time depends on the caller's input. */
+  readonly isLong?: (options: ToolOptions<keyof Table & string>) => boolean;
   /**
    * Marks calls that run in the caller's process even if a daemon is running, because they need the caller's
    * privileges or environment.

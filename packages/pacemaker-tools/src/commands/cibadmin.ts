@@ -81,10 +81,16 @@ function isChange(command: Command): command is Change {
   return CHANGES.some((each) => each === command);
 }
 
+/** Monitors list the node states in this way. It takes one pass over the CIB, so it need not keep a thread alive. */
+function listsByName(options: Options): boolean {
+  const isQuery = options.last(...CHANGES, ...OTHERS) === 'query';
+  return isQuery && options.has('bare') && /^\/\/\w+$/.test(options.text('xpath') ?? '');
+}
+
 export const cibadmin = defineTool({
   summary: "query and change the cluster's configuration in XML",
   options: OPTIONS,
-  isLong: ['xpath', 'patch'],
+  isLong: (options) => options.has('patch') || (options.has('xpath') && !listsByName(options)),
   timeLimit: (options) => options.text('timeout'),
   *run(call, options) {
     const [word] = options.words;

@@ -16,7 +16,7 @@ export const crmAttribute = defineTool({
       help: 'list the cluster options',
     },
   },
-  isLong: ['pattern'],
+  isLong: ({ has }) => has('pattern'),
   *run(call, options) {
     if (options.last('listOptions', 'query', 'update', 'delete') === 'listOptions')
       return listOptions(call, options, ['cluster']);

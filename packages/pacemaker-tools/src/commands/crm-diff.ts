@@ -39,7 +39,7 @@ type Options = ToolOptions<keyof typeof OPTIONS>;
 export const crmDiff = defineTool({
   summary: 'compare two configurations, or apply a patch',
   options: OPTIONS,
-  isLong: true,
+  isLong: () => true,
   *run(call, options) {
     const before = yield* readPart(call, options, ['original', 'originalText']);
     if (!before.ok) return before.fault;

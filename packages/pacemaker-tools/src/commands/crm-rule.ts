@@ -28,7 +28,7 @@ export const crmRule = defineTool({
     ...XML_INPUT_OPTIONS,
     ...OUTPUT_OPTIONS,
   },
-  isLong: ['text', 'file', 'pipe'],
+  isLong: ({ has }) => has('text') || has('file') || has('pipe'),
   *run(call, options) {
     const ids = options.given.flatMap(({ name, value }) => (name === 'rule' ? (value ?? []) : []));
     if (!options.has('check') || ids.length === 0)

@@ -75,7 +75,7 @@ type Shadow = { readonly name: string; readonly path: string; readonly live: Too
 export const crmShadow = defineTool({
   summary: 'try changes on a copy of the configuration',
   options: OPTIONS,
-  isLong: true,
+  isLong: () => true,
   *run(call, options) {
     const command = options.last(...queryNames, ...changeNames);
     const query = queryNames.find((name) => name === command);

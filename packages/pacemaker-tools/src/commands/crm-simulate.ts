@@ -77,7 +77,7 @@ export const crmSimulate = defineTool({
   summary: 'show what the cluster would do',
   options: OPTIONS,
   formats: ['text'],
-  isLong: true,
+  isLong: () => true,
   *run(call, options) {
     const events = simulatedEventsOf(options.given);
     if (!events.ok) return toolFailure(call, CRM_EXIT.usage, events.fault);

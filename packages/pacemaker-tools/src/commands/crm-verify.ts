@@ -25,7 +25,7 @@ type Options = ToolOptions<keyof typeof OPTIONS>;
 export const crmVerify = defineTool({
   summary: 'check a configuration',
   options: OPTIONS,
-  isLong: true,
+  isLong: () => true,
   *run(call, options) {
     const cib = yield* readChecked(call, options);
     if (!cib.ok) return cib.fault;

@@ -158,6 +158,21 @@ void t.test(
       run('/bin/sh', ['-c', `${join(bundle, program)} resource is-active ${name}; echo $?`]);
     t.equal(isActive('bin/crm-status', 'service'), '0\n', 'the daemon answers is-active itself');
     t.equal(isActive('sbin/crm', 'service'), '0\n');
+    symlinkSync('sbin/crm', join(bundle, 'linked-crm'));
+    // The shell would fail without Node.js, and so would a launcher that resolves its own path without need.
+    const tools = join(cluster.directory, 'tools');
+    mkdirSync(tools);
+    const isActiveWithTools = (program: string): string =>
+      run('/usr/bin/env', [
+        `PATH=${tools}`,
+        join(bundle, program),
+        'resource',
+        'is-active',
+        'service',
+      ]);
+    t.equal(isActiveWithTools('sbin/crm'), '', 'the launcher starts only the client');
+    symlinkSync('/usr/bin/readlink', join(tools, 'readlink'));
+    t.equal(isActiveWithTools('linked-crm'), '', 'the launcher finds the client through a link');
     t.match(isActive('sbin/crm', 'other'), /^255$/m, 'the shell reports an unknown name');
     const inTerminal = (columns: number): string => {
       const typed = `stty cols ${columns} rows 24; ${join(bundle, 'sbin/crm')} status`;

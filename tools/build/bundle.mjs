@@ -113,18 +113,27 @@ await import(${choice});
   writeFileSync(join(FRESH, 'lib', `${program}.js`), text, { mode: 0o755 });
 }
 
+const PACKAGED_CRM = '/usr/lib/holdfast/current/sbin/crm';
+
 /**
- * Fast path for `crm status` and `crm resource is-active`: the daemon responds in less time than Node.js takes to start. Requests that the daemon
- * does not handle fall through to the full shell.
+ * Fast path for `crm status` and `crm resource is-active`: the daemon responds in less time than Node.js takes to
+ * start. Requests that the daemon does not handle fall through to the full shell. Running `readlink` and loading a
+ * locale would each add a noticeable share, so the link of the packages is recognized without a program.
  */
 const ASK_DAEMON_FOR_STATUS = [
+  'ask() {',
+  '  self=$0',
+  `  [ "$self" -ef ${PACKAGED_CRM} ] && self=${PACKAGED_CRM}`,
+  '  [ -L "$self" ] && self="$(readlink -f "$self")"',
+  '  LC_ALL=C "${self%/*}/../bin/crm-status" "$@" 2>/dev/null',
+  '}',
   '# The daemon says it sooner than Node starts, unless somebody wants another socket or time zone.',
   'if [ "$1" = status ] && [ -z "$HOLDFAST_SOCKET$TZ" ]; then',
   '  size=; [ -t 1 ] && { size=$(stty size <&3 2>/dev/null); } 3<&1',
   '  size=${size#0 0} # A serial console does not tell it.',
-  '  "$root/bin/crm-status" "$@" ${size:+--columns=${size#* }} 2>/dev/null && exit',
+  '  ask "$@" ${size:+--columns=${size#* }} && exit',
   `elif [ "$1 $2" = 'resource is-active' ] && [ -z "$HOLDFAST_SOCKET" ]; then`,
-  '  "$root/bin/crm-status" "$@" 2>/dev/null',
+  '  ask "$@"',
   '  case $? in 0) exit 0 ;; 1) exit 1 ;; esac',
   'fi',
 ];
@@ -146,12 +155,12 @@ function writeLauncher(place, program) {
   mkdirSync(dirname(path), { recursive: true });
   const lines = [
     '#!/bin/sh',
+    ...(program === 'crm' ? ASK_DAEMON_FOR_STATUS : []),
     'self="$(readlink -f "$0")"',
     `root="\${self%/${place}}"`,
     '# Debian package holdfast-runtime, for hosts with an older Node.',
     'node="${root%/*}/runtime/bin/node"',
     '[ -x "$node" ] || node=node',
-    ...(program === 'crm' ? ASK_DAEMON_FOR_STATUS : []),
     ...(program === 'holdfastd' ? [EXPORT_DAEMON_SETTINGS] : []),
     ...(program in CHOSEN_OPTIONS ? [CHOSEN_OPTIONS[program]] : []),
     `exec "$node" ${NODE_OPTIONS[program] ?? ''}"$root/lib/${program}.js" "$@"`,

@@ -30,8 +30,8 @@ export type AgentRunnerOptions = {
   readonly sbdDisks?: readonly SbdDiskId[];
   /** Returns the IDs of the configured resources. The logs of all others expire. */
   readonly configuredResources?: () => ReadonlySet<string> | undefined;
-  /** Returns the configured resources that may be systemd units. */
-  readonly configuredServices?: () => readonly ConfiguredService[];
+  /** Returns the configured resources that may be systemd units. With an ID, it may omit the others. */
+  readonly configuredServices?: (only?: string) => readonly ConfiguredService[];
   /** Returns the configured filesystem resources, which systemd must not mount. */
   readonly configuredMounts?: () => readonly ConfiguredMount[];
   /** Returns the databases of other projects' agents, which systemd must not start. */

@@ -34,12 +34,17 @@ type Placed = {
   readonly parents: readonly Resource[];
 };
 
-export function configuredServices(state: ControllerState): readonly ConfiguredService[] {
+/** Lists all services, or only the one with the given ID. */
+export function configuredServices(
+  state: ControllerState,
+  only?: string,
+): readonly ConfiguredService[] {
   const { configuration } = state.store;
   const isPaused = clusterOption(configuration, 'maintenance-mode');
   return primitivesOf(configuration).flatMap((placed) => {
     const { primitive, top, parents } = placed;
-    if (!isServiceClass(primitive.agent.class)) return [];
+    if (!isServiceClass(primitive.agent.class) || primitive.id !== (only ?? primitive.id))
+      return [];
     const meta = metaAttributesOf(configuration, primitive, {}, parents);
     const hasCheck = hasServiceCheck(configuration, top);
     return {

@@ -43,8 +43,8 @@ export function openRunners(
       const resources = life.world?.parts.node.controller.store.configuration.resources;
       return resources && new Set([...everyResource(resources)].map(({ id }) => id));
     },
-    configuredServices: () =>
-      life.world === undefined ? [] : configuredServices(life.world.parts.node.controller),
+    configuredServices: (only) =>
+      life.world === undefined ? [] : configuredServices(life.world.parts.node.controller, only),
     configuredMounts: () =>
       life.world === undefined ? [] : configuredMounts(life.world.parts.node.controller),
     configuredContainers: () =>

@@ -32,7 +32,7 @@ export type UnitRun = ServiceRequest & {
 
 export function serviceOf({ tools, op }: UnitRun): ConfiguredService | undefined {
   const id = op.resource.replace(/:\d+$/, '');
-  return tools.configuredServices?.().find(({ resource }) => resource === id);
+  return tools.configuredServices?.(id).find(({ resource }) => resource === id);
 }
 
 export async function isDispensable(

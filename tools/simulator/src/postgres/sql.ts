@@ -19,7 +19,7 @@ const flag = (isTrue: boolean): string => (isTrue ? 't' : 'f');
 
 const STATEMENTS: readonly (readonly [RegExp, Answer])[] = [
   [/^select json_build_object\('isStandby'.*'segment',/s, ownFacts],
-  [/^select json_build_object\('settings'/, configuration],
+  [/^with pg_settings .* select json_build_object\('settings'/s, configuration],
   [/^select last_failed_wal/, ({ node }) => (node.site.archiveFault === 'full' ? 'a segment' : '')],
   [/^select json_build_object\('isStandby'.*'segments',/s, upstreamFacts],
   [/^select json_build_object\('current'/, awaitedSlots],

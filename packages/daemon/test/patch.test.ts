@@ -60,6 +60,7 @@ function crashBeforeEffect(
 ): PatchWorld | undefined {
   const world = new PatchWorld();
   let count = 0;
+  world.others.set('files', ['two']);
   world.command.breaks = breaks;
   world.interrupt = (node) => {
     if (count++ !== index) return false;
@@ -105,6 +106,31 @@ void t.test('a service that fails its check returns, and the second node is not 
   t.ok(world.downMs <= 16_000, `two moves and one check take ${world.downMs} ms`);
   world.command.breaks = false;
   t.equal(world.resume().phase, 'done');
+  t.end();
+});
+
+void t.test('a service moves only when the one before it has passed its check', (t) => {
+  const harmful = underCommand({ breaks: true });
+  harmful.others.set('files', ['two']);
+  t.equal(harmful.finish().phase, 'stopped');
+  t.same(harmful.others.get('files'), ['two'], 'it is not interrupted for a patch that fails');
+
+  const good = inPhase(new PatchWorld(), 'command');
+  good.others.set('files', ['two']);
+  good.until(() => good.others.get('files')?.at(-1) === 'one');
+  t.same([good.one.hasServedPatched, good.standbys], [true, []]);
+  t.match([good.finish().phase, good.moves, good.others.get('files')?.length], ['done', 1, 2]);
+  t.end();
+});
+
+void t.test('a later stage waits for current data', (t) => {
+  const world = inPhase(new PatchWorld(), 'move', 'two');
+  world.others.set('files', ['two']);
+  world.until(() => world.serving === world.one);
+  world.one.currentAt = world.now + 60_000;
+  world.pass(50_000);
+  t.same([world.others.get('files'), world.patch.waiting], [['two'], 'the data is behind']);
+  t.equal(world.finish().phase, 'done');
   t.end();
 });
 

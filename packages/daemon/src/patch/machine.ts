@@ -7,6 +7,7 @@ import { lengthText } from '@holdfast/base/length-text';
 import type { PatchState } from '@holdfast/ipc';
 import { measureOutages, newOutageMeter } from './outages.ts';
 import type { ClusterFacts, PatchFacts } from './protocol.ts';
+import { nextStage } from './stages.ts';
 import { afterCommand, awaitDeparture, awaitStandby, BUSY, rescue, runCommand } from './standby.ts';
 import { beginRetreat, findFailure, retreat, unsettled } from './trial.ts';
 import { type Effects, type PatchMemory, save, stop, type Turn, turnsWith, wait } from './turn.ts';
@@ -126,7 +127,7 @@ function awaitReadiness(turn: Turn): Effects {
   return [
     save(
       { ...turn, patch: { ...turn.patch, services } },
-      { phase: 'move', moved: self.roles },
+      { phase: 'move', moved: nextStage(turn, []) },
       message,
     ),
   ];
@@ -140,23 +141,28 @@ function move(turn: Turn): Effects {
   const intervention = findIntervention(turn);
   if (intervention !== undefined) return stop(turn, intervention);
   const { moved } = patch;
-  if (moved.length > 0 && turn.banned === undefined) return ban(turn);
+  if (moved.length > 0 && turn.banned === undefined) return ban(turn, moved);
   const failure = moved.length > 0 ? findFailure(turn, peer.name) : undefined;
   if (failure !== undefined) return beginRetreat(turn, peer.name, failure);
   const left = self.roles.find(({ resource }) => moved.some((each) => each.resource === resource));
   const obstacle = left === undefined ? unsettled(turn) : `${left.resource} has not moved yet`;
   if (obstacle !== undefined) return wait(turn, obstacle);
-  return lasts('served', moved.length > 0 ? TRIAL_MS : 0)
-    ? [{ kind: 'hold', node: self.name }, ...standby()]
-    : [];
+  if (!lasts(`served ${moved.length}`, moved.length > 0 ? TRIAL_MS : 0)) return [];
+  const next = nextStage(turn, moved);
+  return next.length > 0
+    ? ban(turn, [...moved, ...next])
+    : [{ kind: 'hold', node: self.name }, ...standby()];
 }
 
-/** The daemon may have been down since it found the failover ready. */
-function ban(turn: Turn): Effects {
+/**
+ * The data may have fallen behind since the failover was found ready. A new stage is saved after its bans, because the
+ * next step would otherwise wait for a move that nothing causes.
+ */
+function ban(turn: Turn, moved: PatchState['moved']): Effects {
   const { name: node, roles, dataObstacle } = turn.self;
-  return roles.length > 0 && dataObstacle !== undefined
-    ? wait(turn, dataObstacle)
-    : [{ kind: 'ban', bans: turn.patch.moved.map((each) => ({ ...each, node })) }];
+  if (roles.length > 0 && dataObstacle !== undefined) return wait(turn, dataObstacle);
+  const saved = moved === turn.patch.moved ? [] : [save(turn, { moved })];
+  return [{ kind: 'ban', bans: moved.map((each) => ({ ...each, node })) }, ...saved];
 }
 
 function findIntervention({ self, peer, maintenance }: Turn): string | undefined {

@@ -26,6 +26,7 @@ import { patchBannedNode } from '../rehearsal/bans.ts';
 import { type ClusterSituation, readSituation } from '../rehearsal/placement.ts';
 import { readinessObstacles } from '../rehearsal/plan.ts';
 import type { ClusterFacts, PatchNode, PatchService } from './protocol.ts';
+import { connectedResources } from './stages.ts';
 
 const DATA_CAUSES = ['agent-warning', 'not-promotable'];
 
@@ -62,6 +63,7 @@ export async function observeCluster(
     isIdle: readNodeActivity(node) === 'idle',
     banned: patchBannedNode(found.cib.configuration),
     services: serviceStates(found, findings).flatMap((each) => serviceOf(each, checks)),
+    connected: connectedResources(found),
     failures: situation.failures,
     obstacles: [
       ...forecastObstacles(failover),

@@ -61,6 +61,8 @@ export type ClusterFacts = {
   /** The node that the patch's bans exclude. */
   readonly banned: string | undefined;
   readonly services: readonly PatchService[];
+  /** Top-level resources that must move together share one set. Those without a constraint are absent. */
+  readonly connected: ReadonlyMap<string, ReadonlySet<string>>;
   /** The failed operations, by a key that differs for each occurrence. */
   readonly failures: ReadonlyMap<string, { readonly node: string; readonly text: string }>;
   /** The reasons why no node may be vacated now. */

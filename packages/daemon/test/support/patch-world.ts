@@ -1,4 +1,4 @@
-/** A model of a pair with one service, in which both daemons run the patch's state machine in virtual time. */
+/** A model of a pair with one main service, in which both daemons run the patch's state machine in virtual time. */
 import assert from 'node:assert/strict';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import { isPatchRunning } from '@holdfast/crm-status';
@@ -45,6 +45,9 @@ export class PatchWorld {
   banned: string | undefined;
   serving: ModelNode | undefined = this.two;
   moves = 0;
+  /** Further services, which move at once and never fail. Each has the names of the nodes on which it has run. */
+  readonly others = new Map<string, string[]>();
+  #bannedResources: readonly string[] = [];
   downMs = 0;
   command = { ms: 10_000, code: 0, breaks: false };
   facts: Partial<PatchFacts> = {};
@@ -139,10 +142,19 @@ export class PatchWorld {
     node.isBroken = breaks;
   }
 
-  #schedule(): void {
-    const allowed = [this.one, this.two].filter(
-      (node) => this.#isUp(node) && node.standby === 'off' && node.name !== this.banned,
+  #allowedFor(resource: string): readonly ModelNode[] {
+    const banned = this.#bannedResources.includes(resource) ? this.banned : undefined;
+    return [this.one, this.two].filter(
+      (node) => this.#isUp(node) && node.standby === 'off' && node.name !== banned,
     );
+  }
+
+  #schedule(): void {
+    for (const [resource, nodes] of this.others) {
+      const names = this.#allowedFor(resource).map(({ name }) => name);
+      if (!names.includes(nodes.at(-1) ?? '')) nodes.push(...names.slice(0, 1));
+    }
+    const allowed = this.#allowedFor('shop');
     const next = allowed.find((node) => node === this.serving) ?? allowed[0];
     if (next === this.serving) return;
     this.serving = next;
@@ -156,6 +168,9 @@ export class PatchWorld {
 
   #nodeFacts(node: ModelNode): PatchNode {
     const isServing = this.serving === node;
+    const others = [...this.others].flatMap(([id, nodes]) =>
+      nodes.at(-1) === node.name ? id : [],
+    );
     return {
       ...{
         name: node.name,
@@ -163,7 +178,10 @@ export class PatchWorld {
         standby: node.standby,
         isActive: isServing,
       },
-      roles: isServing ? [{ resource: 'shop', task: 'start' }] : [],
+      roles: [...(isServing ? ['shop'] : []), ...others].map((resource) => ({
+        resource,
+        task: 'start',
+      })),
       dataObstacle: this.now < this.peerOf(node).currentAt ? 'the data is behind' : undefined,
     };
   }
@@ -194,7 +212,12 @@ export class PatchWorld {
         },
       ],
       obstacles: text === undefined ? [] : [{ code: 'agent-warning', text }],
-      ...{ failures: new Map(), maintenance: undefined, departureObstacle: undefined },
+      ...{
+        connected: new Map(),
+        failures: new Map(),
+        maintenance: undefined,
+        departureObstacle: undefined,
+      },
       host: {
         ...{
           boot: `${node.boots}`,
@@ -216,8 +239,10 @@ export class PatchWorld {
 
   #perform(node: ModelNode, effect: PatchEffect): void {
     if (effect.kind === 'save') this.patch = effect.patch;
-    else if (effect.kind === 'ban') this.banned = effect.bans[0]?.node;
-    else if (effect.kind === 'hold' || effect.kind === 'release') {
+    else if (effect.kind === 'ban') {
+      this.banned = effect.bans[0]?.node;
+      this.#bannedResources = effect.bans.map(({ resource }) => resource);
+    } else if (effect.kind === 'hold' || effect.kind === 'release') {
       (effect.node === 'one' ? this.one : this.two).standby =
         effect.kind === 'hold' ? 'patch' : 'off';
       this.banned = undefined;

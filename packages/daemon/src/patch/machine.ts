@@ -148,9 +148,9 @@ function move(turn: Turn): Effects {
   const obstacle = left === undefined ? unsettled(turn) : `${left.resource} has not moved yet`;
   if (obstacle !== undefined) return wait(turn, obstacle);
   if (!lasts(`served ${moved.length}`, moved.length > 0 ? TRIAL_MS : 0)) return [];
-  const next = nextStage(turn, moved);
-  return next.length > 0
-    ? ban(turn, [...moved, ...next])
+  const next = [...moved, ...nextStage(turn, moved)];
+  return next.length > moved.length
+    ? ban(turn, next, save(turn, { moved: next }))
     : [{ kind: 'hold', node: self.name }, ...standby()];
 }
 
@@ -158,11 +158,10 @@ function move(turn: Turn): Effects {
  * The data may have fallen behind since the failover was found ready. A new stage is saved after its bans, because the
  * next step would otherwise wait for a move that nothing causes.
  */
-function ban(turn: Turn, moved: PatchState['moved']): Effects {
+function ban(turn: Turn, moved: PatchState['moved'], ...afterwards: Effects): Effects {
   const { name: node, roles, dataObstacle } = turn.self;
   if (roles.length > 0 && dataObstacle !== undefined) return wait(turn, dataObstacle);
-  const saved = moved === turn.patch.moved ? [] : [save(turn, { moved })];
-  return [{ kind: 'ban', bans: moved.map((each) => ({ ...each, node })) }, ...saved];
+  return [{ kind: 'ban', bans: moved.map((each) => ({ ...each, node })) }, ...afterwards];
 }
 
 function findIntervention({ self, peer, maintenance }: Turn): string | undefined {

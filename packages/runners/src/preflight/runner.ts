@@ -25,7 +25,7 @@ import { locatedOcfAgent, runOcfScript } from '../ocf/runner.ts';
 import { hideSecrets } from '../ocf/secrets.ts';
 import { printableLine } from '../output/printable-text.ts';
 import { initScriptCandidates } from '../systemd/init-scripts.ts';
-import { finishReloads } from '../systemd/unit-commands.ts';
+import { withSystemd } from '../systemd/unit-commands.ts';
 import { isDoneWithin } from '../time-limit.ts';
 import { FirewallTests } from './firewall.ts';
 import { guestRunner } from './guests.ts';
@@ -175,7 +175,7 @@ export class PreflightRunner {
     const { units, programs, root } = this.#tools;
     const unit = units.unitOf(agent);
     if (unit !== undefined) {
-      await finishReloads(this.#tools);
+      await withSystemd(this.#tools, (work) => work.finishReloads());
       return examineUnit(
         inspection,
         unit,

@@ -218,11 +218,6 @@ type Shared = { readonly states: SystemdUnitStates; readonly reloads: SystemdRel
 /** One instance is shared by all operations of a node's runners. */
 const known = new WeakMap<AgentRunnerTools['host'], Shared>();
 
-/** For code that queries systemd by other means, and that has its own time limit. */
-export async function finishReloads(tools: AgentRunnerTools): Promise<void> {
-  await known.get(tools.host)?.reloads.finish();
-}
-
 function sharedOf(tools: AgentRunnerTools, systemctl: string): Shared {
   return known.getOrInsertComputed(tools.host, () => {
     const ask = systemctlOf(unrecorded(tools), systemctl, `units-${randomUUID()}`);

@@ -134,6 +134,18 @@ void t.test('a later stage waits for current data', (t) => {
   t.end();
 });
 
+void t.test('a failure in a later stage returns the earlier ones too', (t) => {
+  const world = inPhase(new PatchWorld(), 'move', 'two');
+  world.others.set('files', ['two']);
+  world.until(() => world.others.get('files')?.at(-1) === 'one');
+  world.facts = { failures: new Map([['key', { node: 'one', text: 'files failed on one' }]]) };
+  t.match(world.finish().failure, { text: /^files failed on one; the services run on two/ });
+  t.same(world.others.get('files'), ['two', 'one', 'two']);
+  t.same([world.serving?.name, world.moves, world.two.runs], ['two', 2, 0]);
+  t.same([world.standbys, world.banned], [['one'], undefined]);
+  t.end();
+});
+
 void t.test('a failed start ends the trial at once', (t) => {
   const world = inPhase(new PatchWorld(), 'move', 'two');
   world.until(() => world.banned !== undefined);

@@ -161,7 +161,7 @@ export const EXTENDED_STEPS = [
   program(10, 'example:drbd-kubernetes', needs.kubernetes),
   program(35, 'accept -- volume', needs.kernels),
   program(45, 'accept -- wiring', needs.kernels),
-  program(75, 'accept -- patch', needs.kernels),
+  program(90, 'accept -- patch', needs.kernels),
   program(12, `accept -- repository ${rows(3)}`, () => needs.release() || needs.kernels()),
   {
     name: 'the containers guide on real DRBD',

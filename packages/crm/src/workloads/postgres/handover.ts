@@ -27,6 +27,11 @@ const AGENT_FILES = [
 /** A base backup uses two WAL senders, and a standby uses one. */
 const WAL_SENDERS_MIN = 3;
 
+/** The agent of each node creates these files itself, so they are never copied. */
+export function agentFilesOf(directory: string): readonly string[] {
+  return AGENT_FILES.map((suffix) => `${directory}.${suffix}`);
+}
+
 /** Returns the steps that stop a server and keep the host from starting it at boot. */
 export function stopServerSteps(instance: PostgresInstance, binaries: string): readonly HostStep[] {
   const { node, directory, unit, isUnitEnabled: isEnabled, isRunning, debianCluster } = instance;

@@ -11,7 +11,12 @@ import {
 import { findReplicationAddresses } from '../common/address.ts';
 import { onBothNodes, type RecipeNode, runScript } from '../../change/nodes.ts';
 import type { RecipeStep } from '../common/plan.ts';
-import { freeDirectoryStep, saveConfigurationStep, stopServerSteps } from './handover.ts';
+import {
+  agentFilesOf,
+  freeDirectoryStep,
+  saveConfigurationStep,
+  stopServerSteps,
+} from './handover.ts';
 import { reloadDropIn, reloadSteps } from './host-tools.ts';
 import { inspectDirectory, inspectPostgresHost, type PostgresInstance } from './instances.ts';
 import {
@@ -210,19 +215,24 @@ async function inspectSite(
         nodes: facts.value,
         binaries,
         port,
-        server: withConfigFile(server.value, configFile),
+        server: withOperatorFiles(server.value, configFile, directory),
         stamp,
       })
     : server;
 }
 
-/** The server reports the agent's own configuration file, which includes the operator's and is not copied. */
-function withConfigFile(server: SourceServer, path: string): SourceServer {
-  const { settings, files } = server;
+/** The server reports the agent's files too, and one of them as its `config_file`, which includes the operator's. */
+function withOperatorFiles(
+  server: SourceServer,
+  configFile: string,
+  directory: string,
+): SourceServer {
+  const generated = agentFilesOf(posix.normalize(directory));
+  const files = server.files.filter((file) => !generated.includes(posix.normalize(file)));
   return {
     ...server,
-    settings: { ...settings, config_file: path },
-    files: [...new Set([path, ...files.filter((file) => file !== settings['config_file'])])],
+    settings: { ...server.settings, config_file: configFile },
+    files: [...new Set([configFile, ...files])],
   };
 }
 

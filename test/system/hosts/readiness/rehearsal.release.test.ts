@@ -56,8 +56,8 @@ async function runsOnceFromBothTimers(t: Test, hosts: SystemdHosts) {
 }
 
 async function findsFirewall(t: Test, { one, two }: SystemdHosts) {
-  // The preflight checks would find a rule in the input chain.
-  await two.must(drop('oifname eth1 tcp sport 8080', 'output'));
+  // The preflight checks connect to the node's own address, so only a rehearsal finds this rule.
+  await two.must(drop('oifname eth1 ip saddr 10.79.0.100 tcp sport 8080', 'output'));
   t.match(await two.crm(`${REHEARSE} --check-timeout 2s`), {
     code: 1,
     err: '8080 failed from haone',

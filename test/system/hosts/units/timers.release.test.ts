@@ -132,10 +132,14 @@ void t.test('timers as resources', { skip: missingSystemdHosts() }, async (t) =>
   });
 
   await t.test('a node whose clock is behind does not repeat a run', async (t) => {
+    // The timers must have left haone by the due time, or they would rightly run there.
+    const stampMs = wallClockNow() + 32_000;
+    await dueIn(30_000);
     // This is the stamp of a node whose clock has already passed the next due time.
-    await one.must(`touch -d '12 seconds' ${STAMPS}/stamp-bills.timer ${STAMPS}/stamp-plain.timer`);
-    await dueIn(10_000);
-    await one.must('crm --wait node standby haone; sleep 8; crm --wait node online haone');
+    await one.must(`cd ${STAMPS}; touch -d @${stampMs / 1000} stamp-bills.timer stamp-plain.timer`);
+    await one.must('crm --wait node standby haone');
+    await sleep(Math.max(0, stampMs - wallClockNow()));
+    await one.must('crm --wait node online haone');
     t.equal(await newRuns(), '');
   });
 

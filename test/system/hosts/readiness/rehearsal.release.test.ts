@@ -126,9 +126,11 @@ async function cyclesOwnNode(t: Test, hosts: SystemdHosts) {
       `crm --wait resource param $(crm configure show type:primitive | awk '/stonith:/ { print $2; exit }') set pcmk_delay_base haone:${delay}`,
     );
   await setDelay('2s');
-  await readinessOn(two, ({ unproven }) =>
-    unproven.some(({ code }) => code === 'fence-delay-short'),
+  // The cluster extends so short a delay to 15 s (decision 42), which the estimate includes.
+  const extended = await readinessOn(two, ({ nodes }) =>
+    nodes.some(({ estimate }) => (estimate?.detectMs ?? 0) > 15_000),
   );
+  t.match(extended, { state: 'ready', isProven: true });
   await setDelay('10s');
   await two.until('crm status', /ready and proven.*10s can be shortened to \ds.*race --set/s);
   t.match(await two.must('crm fence race --set'), /for haone: (\d)s \(now \1s\)/);

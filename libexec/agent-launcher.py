@@ -76,7 +76,7 @@ def finish(run, errno=0):
 
 
 def finish_if_over(run):
-    if run.status is not None and (not run.pipes or time.monotonic() >= run.pipes_until):
+    if run.status is not None and not run.pipes:
         finish(run)
 
 
@@ -223,9 +223,10 @@ def main():
         if ended in ready:
             os.read(ended, READ_BYTES)
             collect_ended()
+        # The time limit applies only here, because both pipes of these agents have been read since they exited.
         for run in lingering:
-            if run.number in runs:
-                finish_if_over(run)
+            if run.number in runs and time.monotonic() >= run.pipes_until:
+                finish(run)
         # Stay alive while agents run: the next daemon finds them as children of this process, and kills them.
         if 0 in ready and not read_requests():
             poll.unregister(0)

@@ -140,6 +140,36 @@ void t.test('the launcher program', { skip: missing({ packages: ['python3'] }) }
   t.same(notes, []);
 });
 
+/** Runs the launcher as on an overloaded host: it collects exits late, and a second passes at each look at the clock. */
+const DELAYED_PYTHON = `#!/usr/bin/python3 -IS
+import itertools, os, runpy, sys, time
+time.monotonic = itertools.count().__next__
+waitpid = os.waitpid
+os.waitpid = lambda *args: time.sleep(0.15) or waitpid(*args)
+runpy.run_path(next(arg for arg in sys.argv if arg.endswith('agent-launcher.py')))
+`;
+
+void t.test(
+  'a delayed launcher reads the output of an agent whose exit it sees first',
+  { skip: missing({ packages: ['python3'] }) },
+  async (t) => {
+    const directory = mkdtempSync(join(tmpdir(), 'holdfast-launcher-'));
+    const python = join(directory, 'python');
+    writeFileSync(python, DELAYED_PYTHON, { mode: 0o755 });
+    const launcher = new AgentLauncher(MARK, () => t.fail('nothing is logged'), python);
+    t.teardown(() => {
+      launcher.close();
+      rmSync(directory, { recursive: true });
+    });
+    // The second agent writes and exits while the launcher collects the first.
+    const [, second] = await Promise.all([
+      launch(launcher, '/bin/true', []),
+      launch(launcher, '/bin/sh', ['-c', 'sleep 0.1; echo reason >&2']),
+    ]);
+    t.equal(second.end?.stderr, 'reason\n');
+  },
+);
+
 void t.test('a launcher that does not work is disabled with a warning', async (t) => {
   const notes: Note[] = [];
   const launcher = new AgentLauncher(MARK, (note) => notes.push(note), '/bin/false');

@@ -57,7 +57,7 @@ module.exports = {
         pathNot: [
           '^$1/$2/',
           '^(packages|agents)/[^/]+/src/index\\.ts$',
-          '^packages/(base/src/time/length-text|crm-status/src/explain/index|findings/src/producers|ipc/src/reports|migration/src/log-fields|agent/src/(process|xml)|crm/src/(commands/analyze/cib-text|host/local-agents)|base/src/(addresses|attachments|confinement|connections|encoding|etcd-call|idle-collection|input-files|installation|network-check|postgres-files|postgres-lineage|postgres-wal|processes|replace-file|sockets|time-limit|options))\\.ts$',
+          '^packages/(base/src/time/length-text|crm-status/src/explain/index|findings/src/producers|ipc/src/reports|migration/src/log-fields|agent/src/(process|xml)|crm/src/(commands/analyze/cib-text|host/local-agents)|base/src/(addresses|attachments|confinement|connections|encoding|etcd-call|idle-collection|input-files|installation|network-check|postgres-files|postgres-lineage|postgres-marks|postgres-wal|processes|replace-file|sockets|time-limit|options))\\.ts$',
         ],
       },
     },

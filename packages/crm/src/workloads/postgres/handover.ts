@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { isIPv6 } from 'node:net';
 import { shellLine } from '@holdfast/base';
+import { postgresMarksOf } from '@holdfast/base/postgres-marks';
 import { SETUP_DIRECTORY } from '@holdfast/crm-status';
 import { type CommandsStep, type RecipeStep, type HostStep } from '../common/plan.ts';
 import { releaseUnitSteps } from '../common/units.ts';
@@ -9,27 +10,12 @@ import type { PostgresInstance } from './instances.ts';
 import type { SourceServer } from './source.ts';
 import { COPY_FUNCTIONS } from '../common/copy-tree.ts';
 
-/** The suffixes of the files that the agent keeps next to the data directory. */
-const AGENT_FILES = [
-  'alone',
-  'incomplete',
-  'pgpass',
-  'waldir',
-  'holdfast.conf',
-  'holdfast-tls.conf',
-  'holdfast.pem',
-  'holdfast-shutdown',
-  'holdfast-replaced',
-  'holdfast-past',
-  'holdfast-unawaited',
-  'holdfast-followed',
-];
 /** A base backup uses two WAL senders, and a standby uses one. */
 const WAL_SENDERS_MIN = 3;
 
 /** The agent of each node creates these files itself, so they are never copied. */
 export function agentFilesOf(directory: string): readonly string[] {
-  return AGENT_FILES.map((suffix) => `${directory}.${suffix}`);
+  return Object.values(postgresMarksOf(directory));
 }
 
 /** Returns the steps that stop a server and keep the host from starting it at boot. */
@@ -226,7 +212,8 @@ function backupDirectory(stamp: string): string {
 /** Files that already have the names of the agent's files are saved, and the rollback puts them back. */
 function saveAgentFiles(directory: string, stamp: string): Reversible {
   const saved = shellLine(`${backupDirectory(stamp)}/beside${directory}`);
-  const each = `for suffix in ${AGENT_FILES.join(' ')}; do file=${shellLine(directory)}.$suffix`;
+  const suffixes = agentFilesOf(directory).map((path) => path.slice(directory.length + 1));
+  const each = `for suffix in ${suffixes.join(' ')}; do file=${shellLine(directory)}.$suffix`;
   return {
     commands: [
       createBackupDirectory(stamp),

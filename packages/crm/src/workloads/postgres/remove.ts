@@ -1,5 +1,6 @@
 /** Plans the removal of a PostgreSQL pair. Both data directories stay as the agent has left them. */
 import { ok, shellLine } from '@holdfast/base';
+import { postgresMarksOf } from '@holdfast/base/postgres-marks';
 import type { Cluster } from '@holdfast/status';
 import { probeNode, type RecipeNode } from '../../change/nodes.ts';
 import { RELOAD_SYSTEMD, reloadDropIn } from './host-tools.ts';
@@ -24,7 +25,7 @@ export function postgresRemoval(
   const { pgdata = '' } = primitive.parameters;
   return ok({
     lastSteps: stepOnBothNodes(nodes, "remove the agent's password file and the reload command", [
-      shellLine('rm', '-f', `${pgdata}.pgpass`, reloadDropIn(primitive.id)),
+      shellLine('rm', '-f', postgresMarksOf(pgdata).passwords, reloadDropIn(primitive.id)),
       RELOAD_SYSTEMD,
     ]),
     locateData: async (stopped) => {

@@ -4,6 +4,7 @@
  */
 import { posix } from 'node:path';
 import { fail, shellLine, ok, sha256 } from '@holdfast/base';
+import { postgresMarksOf } from '@holdfast/base/postgres-marks';
 import {
   type CrmShell,
   printShellWarning,
@@ -84,7 +85,7 @@ async function planRestore(
   if (unavailable !== undefined) return fail(unavailable);
   const fate = /^(false|no|off|n|0)$/i.test(database.parameters['keep_diverged'] ?? '')
     ? 'will be deleted, because keep_diverged is false'
-    : `will be saved in ${pgdata}.saved`;
+    : `will be saved in ${postgresMarksOf(pgdata).saved}`;
   const consequence = `${id} stays stopped until a restore has succeeded, or crm postgres adopt ${kept.name} abandons it; ${PLACEHOLDER} stands for your restore command, which is not recorded`;
   return ok({
     change: { ...change, consequence },

@@ -8,6 +8,7 @@ import {
   checkRingRuntimeInvariants,
   decodeRingFrame,
   encodeRingFrame,
+  RING_PROTOCOL_VERSIONS,
   type RingMessage,
   ring,
   type RingInput,
@@ -64,9 +65,12 @@ const MESSAGES: readonly RingMessage[] = [
 ];
 
 function corpus(cluster: number): readonly Uint8Array[] {
-  return MESSAGES.map((message, at) =>
-    encodeRingFrame({ header: { cluster, sender: two, incarnation: 3, count: at + 1 }, message }),
-  );
+  return MESSAGES.map((message, at) => {
+    const isGreeting = message.kind === 'join' || message.kind === 'merge';
+    const version = isGreeting ? undefined : RING_PROTOCOL_VERSIONS.newest;
+    const header = { cluster, sender: two, incarnation: 3, count: at + 1, version };
+    return encodeRingFrame({ header, message });
+  });
 }
 
 const HEADER_BYTES = 28;

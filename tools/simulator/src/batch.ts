@@ -23,6 +23,8 @@ export type BatchOptions = {
   readonly isCovering?: boolean;
   /** The name of the mutation to apply. */
   readonly mutation?: string | undefined;
+  /** The only check that ends a run. Shrinking and replays use all checks. */
+  readonly soleChecker?: string;
   /** A thread starts no further job after it has run for this long. */
   readonly budgetMs?: number | undefined;
 };

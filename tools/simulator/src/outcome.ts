@@ -25,6 +25,7 @@ export function runJob(job: Job, options: BatchOptions): Outcome {
   const scenario = 'steps' in job ? job : drawScenario(job);
   const occurrences = options.isCovering === true ? newOccurrences() : undefined;
   const { world, violation, played, shots, explained } = simulate(scenario, (observed) => {
+    observed.soleChecker = options.soleChecker;
     if (occurrences !== undefined) watchOccurrences(observed, occurrences);
   });
   for (const { kind, when } of played.keys()) {

@@ -1,13 +1,13 @@
 /** Tests repeated splits of a two-node cluster whose fence devices vary in speed. */
 import t from 'tap';
-import { type Outcome, runBatch } from '#src/batch.js';
+import { type BatchOptions, type Outcome, runBatch } from '#src/batch.js';
 import { drawScenario } from '#src/draw/scenario.js';
 
 const CHOICES = Array.from({ length: 15 }, (_, index) => ({ seed: index + 13, cuts: 10 }));
 
-async function runSplits(mutation?: string): Promise<readonly Outcome[]> {
+async function runSplits(options: BatchOptions = {}): Promise<readonly Outcome[]> {
   const outcomes: Outcome[] = [];
-  await runBatch(CHOICES, 2, { mutation }, (outcome) => outcomes.push(outcome));
+  await runBatch(CHOICES, 2, options, (outcome) => outcomes.push(outcome));
   return outcomes;
 }
 
@@ -21,7 +21,8 @@ void t.test('150 splits with delays never take both nodes down, at any device sp
 });
 
 void t.test('without delays, the wrong node goes down', async (t) => {
-  t.equal((await runSplits('no-delay')).at(-1)?.violation?.checker, 'one-survivor');
+  const outcomes = await runSplits({ mutation: 'no-delay', soleChecker: 'one-survivor' });
+  t.equal(outcomes.at(-1)?.violation?.checker, 'one-survivor');
   const mistakes = CHOICES.flatMap((choice) => drawScenario(choice).cluster.delay?.mistake ?? []);
   t.ok(mistakes.length > 0, 'some designs rely on the delay that the cluster adds');
 });

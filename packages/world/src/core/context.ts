@@ -22,6 +22,8 @@ export class Context {
   readonly history = new History();
   /** The first violation, which ends the run. */
   violation: Violation | undefined;
+  /** If set, only this check ends the run. A test can then see the harm that follows a broken rule. */
+  soleChecker: string | undefined;
   readonly #seed: number;
   readonly #listeners = new Map<WorldEventKind, Listener<never>[]>();
 
@@ -53,7 +55,8 @@ export class Context {
 
   report(checker: string, text: string): void {
     this.log('CHECKER', `${checker}: ${text}`);
-    this.violation ??= { checker, at: this.now(), text };
+    if (checker === (this.soleChecker ?? checker))
+      this.violation ??= { checker, at: this.now(), text };
   }
 
   /** Advances virtual time by `lengthMs`. Returns false as soon as a check has reported a violation. */

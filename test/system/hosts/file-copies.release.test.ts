@@ -2,7 +2,7 @@
 import { missingSystemdHosts, pairFor } from '@holdfast/harness/systemd-hosts.js';
 import t from 'tap';
 
-const SETUP = 'crm setup service --name shop --service nginx --address 10.78.0.100';
+const SETUP = 'crm setup service --name shop --service nginx.service --address 10.78.0.100';
 const SITE = '/etc/nginx/conf.d/shop.conf';
 const OWN = '/etc/nginx/conf.d/license.conf';
 
@@ -15,6 +15,10 @@ void t.test('a copy does not harm the standby', { skip: missingSystemdHosts() },
       echo "add_header License $(cat /etc/machine-id);" >${OWN}`);
   });
   await two.must(`echo '# A comment is not a difference.' >>${SITE}`);
+  t.match(await one.run(`${SETUP.replace('nginx.service', 'nginx')} --yes`), {
+    code: 1,
+    err: 'enter nginx.service for the unit, or /usr/sbin/nginx to run the program without systemd',
+  });
   const note = await one.must(`${SETUP} --dry-run`);
   t.match(
     note,

@@ -18,6 +18,7 @@ import { readinessParameters, unitCheckMeta } from '../common/checks.ts';
 import { findLaunchErrors, inspectLaunch, type LaunchFacts } from './launch.ts';
 import { findLocalDataErrors } from './local-data.ts';
 import {
+  findAmbiguityErrors,
   findProgramErrors,
   findUnitErrors,
   inspectProgram,
@@ -59,10 +60,21 @@ export async function planProgramApplication(context: ApplicationContext): Plann
   const programs = await inspectPrograms(context);
   if (!programs.ok) return programs;
   const application = programApplication(context, programs.value);
-  const errors = await findLocalDataErrors(context, programs.value);
+  const errors = await findNewProgramErrors(context, programs.value);
   return errors.length > 0
     ? fail([...(application.ok ? [] : application.fault), ...errors])
     : application;
+}
+
+/** These errors do not apply to a program that the cluster already runs. */
+export async function findNewProgramErrors(
+  context: ApplicationContext,
+  programs: readonly InspectedProgram[],
+): Promise<readonly string[]> {
+  return [
+    ...programs.flatMap(({ program, facts }) => findAmbiguityErrors(program, facts)),
+    ...(await findLocalDataErrors(context, programs)),
+  ];
 }
 
 export async function inspectPrograms(

@@ -23,6 +23,8 @@ export type ProgramFacts = {
   /** The unit's own timeouts, or 0 if they are unknown. A start may have Infinity; an unlimited stop counts as unknown. */
   readonly startSeconds: number;
   readonly stopSeconds: number;
+  /** The path of a command's program, if a unit has the same name. */
+  readonly namesake?: string;
   /** The unit that a timer triggers. The user, the triggers and the programs above are then those of this unit. */
   readonly job?: {
     readonly unit: string;
@@ -59,7 +61,10 @@ ${FIND_OWNER}`;
 
 const INSPECT_COMMAND = `user=$2
 ${FIND_OWNER}
-path=$(command -v -- "$1") && [ -f "$path" ] && can "$user" -x "$path" && echo LoadState=loaded`;
+path=$(command -v -- "$1") && [ -f "$path" ] && can "$user" -x "$path" && echo LoadState=loaded
+case $1 in */*) ;; *)
+  [ "$(systemctl show --property=LoadState --value -- "$1.service" 2>/dev/null)" != loaded ] || echo "namesake=$path"
+esac`;
 
 export function parseServiceProgram(service: string, user: string): ServiceProgram {
   return /^\w[\w:.@\\-]*\.(service|timer)$/.test(service)
@@ -102,6 +107,7 @@ export function readProgramFacts(node: string, { first, all }: ProbeOutput): Pro
     isActive: /^(active|activating|reloading)$/.test(first('ActiveState')),
     startSeconds: first('TimeoutStartUSec') === 'infinity' ? Infinity : seconds('TimeoutStartUSec'),
     stopSeconds: seconds('TimeoutStopUSec'),
+    ...(first('namesake') !== '' && { namesake: first('namesake') }),
     ...(first('JobId') !== '' && {
       job: {
         unit: first('JobId'),
@@ -130,6 +136,20 @@ export function findProgramErrors(
     ? errors
     : [
         `the user ${one.user} has the IDs ${one.owner} on ${one.node} and ${other.owner} on ${other.node}, so it could not use its files after a failover; make the IDs equal with usermod and groupmod`,
+      ];
+}
+
+/** systemctl accepts a unit's name without the suffix. As a command, it would run beside that unit. */
+export function findAmbiguityErrors(
+  program: ServiceProgram,
+  facts: readonly ProgramFacts[],
+): readonly string[] {
+  const name = programName(program);
+  const path = facts.find(({ namesake }) => namesake !== undefined)?.namesake;
+  return path === undefined || program.kind === 'unit' || program.command.trim() !== name
+    ? []
+    : [
+        `${name} is the name of both a systemd unit and a program; enter ${name}.service for the unit, or ${path} to run the program without systemd`,
       ];
 }
 

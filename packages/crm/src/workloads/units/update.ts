@@ -22,9 +22,9 @@ import {
 } from '../common/setting-updates.ts';
 import { parameterOf } from '../common/setting.ts';
 import { idOf } from '../common/setups.ts';
-import { findLocalDataErrors } from './local-data.ts';
 import {
   type InspectedProgram,
+  findNewProgramErrors,
   inspectPrograms,
   programApplication,
   releaseSteps,
@@ -54,7 +54,7 @@ export async function planProgramsUpdate(
   const programs = await inspectPrograms(context);
   if (!programs.ok) return programs;
   const present = ids.map((id) => programOf(context.cib, id));
-  const errors = await findLocalDataErrors(
+  const errors = await findNewProgramErrors(
     context,
     programs.value.filter(
       ({ program }) => !present.includes(program.kind === 'unit' ? program.unit : program.command),

@@ -135,7 +135,8 @@ export const EXTENDED_STEPS = [
   ...FILES.filter(({ source }) => REPEATED_FILES.test(source))
     .map(testFile)
     .map(onDebian13),
-  program(4, 'sim:mutants'),
+  // A missed bug costs three minutes, and the step may miss a tenth of about 320.
+  program(100, 'sim:mutants'),
   { ...program(3, 'test:mutation'), isolation: 'processes' }, // It installs Stryker.
   // Unlike the runs of the search, this one also detects an injected bug.
   program(3, 'accept -- power-cuts --cuts 6 --seed 1'),

@@ -29,7 +29,7 @@ const OPTIONS = {
   all: {
     part: 'release',
     type: 'boolean',
-    text: 'Add the extended tests, which take about 15 hours.',
+    text: 'Add the extended tests, which take about 18 hours.',
   },
   resume: {
     part: 'release',

@@ -34,7 +34,13 @@ const KINDS: Readonly<Record<string, readonly [number, string, Edit]>> = {
   proven: [0, '', (text) => text],
   empty: [1, '', (text) => verdict(text, 'not-applicable')],
   unproven: [2, 'FailoverNotProven', (text) => verdict(text, 'unproven')],
-  old: [2, '', (text) => text.replace(/^.*holdfast_failover_verdict.*\n/gm, '')],
+  // Nodes with 0.6.0 have only holdfast_failover_verdict.
+  old: [
+    2,
+    'FailoverNotProven',
+    (text) => verdict(text, 'unproven').replace(/^.*holdfast_verdict.*\n/gm, ''),
+  ],
+  silent: [3, '', (text) => text.replace(/^.*holdfast_(failover_)?verdict.*\n/gm, '')],
   unknown: [3, 'FailoverUnknown', (text) => verdict(text, 'unknown')],
   half: [3, 'NodeUnreachable', (text, node) => (node === 'haone' ? text : undefined)],
   rehearsed: [4, 'RehearsalFailed', (text) => set(text, 'rehearsal_success', 0)],

@@ -36,7 +36,9 @@ void t.test('the heartbeat carries the verdict, and keeps its URL secret', async
     out: /accepted/,
   });
   t.equal(statSync(join(node.root, 'etc/holdfast-web/heartbeat.json')).mode & 0o007, 0);
-  await until(/^POST \/s3cret Basic YTpi .*"ok":true,"health":"healthy","failover":"unproven"/);
+  await until(
+    /^POST \/s3cret Basic YTpi .*"ok":true,"verdict":"unproven","stopped":\[\],"health":"healthy","failover":"unproven"/,
+  );
 
   const pid = node.read('run/holdfast/web.pid');
   for (const [words, changed] of [

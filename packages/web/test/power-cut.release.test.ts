@@ -68,7 +68,10 @@ void t.test(
     await survivor.locator('summary', { hasText: 'Resources' }).click();
     process.kill(Number(haone.read('run/holdfast/web.pid')), 'SIGKILL');
     await haone.stop('SIGKILL');
-    const silent = await see(survivor, 'then fences it and recovers');
+    await see(survivor, 'then fences it and recovers');
+    // A view reads the findings after the resources, so the first one can show the change in only the findings.
+    await survivor.getByText('lost', { exact: true }).first().waitFor();
+    const silent = await survivor.innerText('main');
     t.match(silent, /then fences it and recovers its resources[^]*till.*\s+lost/);
     t.notMatch(silent, /another link|would take over|OK\. /);
     t.match(await survivor.innerText('h1'), /^DOWN: shop/);

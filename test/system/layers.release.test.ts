@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import t from 'tap';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
-const CRUISER = join(ROOT, 'node_modules/dependency-cruiser/bin/dependency-cruise.mjs');
+const CRUISER = join(ROOT, 'node_modules/.bin/depcruise');
 
 function cruise(directory: string): { readonly code: number | null; readonly out: string } {
   const done = spawnSync(process.execPath, [CRUISER, '--config', 'layers.cjs', 'packages'], {

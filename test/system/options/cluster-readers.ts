@@ -44,6 +44,7 @@ export const SCHEDULER: Readonly<
 
 /** Returns other options that must be set for this option to take effect. */
 export function beside(name: CibClusterOptionName): Pairs {
+  if (name === 'hot-standby-only') return { 'stonith-enabled': 'false' };
   return /^node-health-(green|yellow|red)$/.test(name) ? { 'node-health-strategy': 'custom' } : {};
 }
 

@@ -144,7 +144,7 @@ void t.test('operation options are interpreted consistently', (t) => {
 void t.test('an unparsable value is reported as an error and falls back to a safe value', (t) => {
   for (const { option, name, spellings } of rowsOf(CLUSTER_PROPERTIES)) {
     if (spellings.some(([written]) => written === 'word')) continue;
-    const { root, cib } = given({ cluster: { [name]: '?' } });
+    const { root, cib } = given({ cluster: { ...beside(option), [name]: '?' } });
     t.equal(errorsAbout(root, name).length, 1, `${name} in verify`);
     t.equal(unreadableOptionValues(root).length, 1, `${name} in the status`);
     const safe = SAFE[option];

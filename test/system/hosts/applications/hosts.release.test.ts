@@ -49,10 +49,8 @@ async function unitWarnings(t: Test, hosts: SystemdHosts): Promise<void> {
   const { out } = await one.crm('verify 2>&1');
   t.match(out, /project.service starts a Compose project.*--compose/);
   t.match(out, /blind.service is unmonitored/);
-  t.match(out, `remove the [Install] section from ${QUADLET}`);
-  await hosts.each((host) => host.must(`cat >${QUADLET}; systemctl daemon-reload`, container));
   await one.must('crm --wait resource meta units set service-check http://127.0.0.1:8081/log');
-  t.notMatch((await one.crm('verify 2>&1')).out, /unmonitored|Install/, 'the advice works');
+  t.notMatch((await one.crm('verify 2>&1')).out, /unmonitored/, 'the advice works');
 }
 
 async function reboot(t: Test, { one, two }: SystemdHosts): Promise<void> {
@@ -70,6 +68,7 @@ async function reboot(t: Test, { one, two }: SystemdHosts): Promise<void> {
   t.match(journal, /web stop on haone: exit code 0[^]*Stopping docker.service/);
   t.notMatch(journal, /ordering cycle/);
   await two.until('crm_mon -1', /Online: . haone hatwo[^]*single.*Started hatwo/);
+  t.same(await property(one, 'ActiveState', 'single'), ['inactive'], 'despite its [Install]');
 }
 
 async function engineAsResource(t: Test, { one }: SystemdHosts): Promise<void> {
@@ -90,8 +89,8 @@ void t.test('hosts with engines', { skip: missingEngines(), timeout: 900_000 }, 
   await startEngine(hosts, 'podman');
   for (const [name, check] of [
     ['a filesystem is unmounted in idle containers', idleContainers],
-    ['Compose, Quadlet and unmonitored units are reported', unitWarnings],
-    ['a reboot stops the resources before Docker', reboot],
+    ['Compose and unmonitored units are reported', unitWarnings],
+    ['a reboot stops the resources before Docker, and starts no Quadlet unit', reboot],
     ['the daemon can stop Docker while it is being stopped itself', engineAsResource],
   ] as const)
     await t.test(name, { timeout: 300_000 }, async (t) => {

@@ -16,6 +16,7 @@ import {
   totemTimeouts,
   stepRing,
 } from '@holdfast/totem';
+import { FIRST_PROTOCOL_VERSION } from '#src/versions.js';
 
 const DATAGRAMS = 200_000;
 
@@ -67,7 +68,7 @@ const MESSAGES: readonly RingMessage[] = [
 function corpus(cluster: number): readonly Uint8Array[] {
   return MESSAGES.map((message, at) => {
     const isGreeting = message.kind === 'join' || message.kind === 'merge';
-    const version = isGreeting ? undefined : RING_PROTOCOL_VERSIONS.newest;
+    const version = isGreeting ? FIRST_PROTOCOL_VERSION : RING_PROTOCOL_VERSIONS.newest;
     const header = { cluster, sender: two, incarnation: 3, count: at + 1, version };
     return encodeRingFrame({ header, message });
   });

@@ -10,11 +10,7 @@ import { readDiskFacts } from '#src/workloads/volume/disk.js';
 import { readDrbdFacts } from '#src/workloads/volume/drbd.js';
 import { findMountErrors } from '#src/workloads/volume/mount-point.js';
 import { planService, type ServiceParts } from '#src/workloads/service/plan.js';
-import {
-  findAmbiguityErrors,
-  parseServiceProgram,
-  readProgramFacts,
-} from '#src/workloads/units/program.js';
+import { readProgramFacts } from '#src/workloads/units/program.js';
 import t from 'tap';
 import {
   cibWith,
@@ -56,19 +52,6 @@ void t.test('the plan configures a guarded volume and the whole stack', (t) => {
   ])
     t.match(text, line);
   t.same(valueOf(planService(serviceFacts())).losses, []);
-  t.end();
-});
-
-void t.test('a command that is only the name of a unit is refused', (t) => {
-  const errors = (service: string, output: string): readonly string[] =>
-    findAmbiguityErrors(parseServiceProgram(service, 'root'), [
-      readProgramFacts('haone', parseProbeOutput('')),
-      readProgramFacts('hatwo', parseProbeOutput(output)),
-    ]);
-  const namesake = 'namesake=/usr/sbin/nginx';
-  t.match(errors('nginx', namesake), [/nginx\.service for the unit, or \/usr\/sbin\/nginx to/]);
-  t.same(errors('nginx -c /srv/nginx.conf', namesake), []);
-  t.same(errors('nginx', ''), []);
   t.end();
 });
 

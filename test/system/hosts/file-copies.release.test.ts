@@ -15,10 +15,12 @@ void t.test('a copy does not harm the standby', { skip: missingSystemdHosts() },
       echo "add_header License $(cat /etc/machine-id);" >${OWN}`);
   });
   await two.must(`echo '# A comment is not a difference.' >>${SITE}`);
-  t.match(await one.run(`${SETUP.replace('nginx.service', 'nginx')} --yes`), {
-    code: 1,
-    err: 'enter nginx.service for the unit, or /usr/sbin/nginx to run the program without systemd',
-  });
+  for (const command of ['nginx', '/sbin/nginx']) {
+    t.match(await one.run(`${SETUP.replace('nginx.service', command)} --yes`), {
+      code: 1,
+      err: `hatwo: nginx.service also runs ${command}, so both`,
+    });
+  }
   const note = await one.must(`${SETUP} --dry-run`);
   t.match(
     note,

@@ -78,7 +78,7 @@ export function inspectedProgram(
 ): InspectedProgram {
   const facts = (node: string, changes: NodeChanges): ProgramFacts => ({
     ...{ node, isPresent: true, user: 'root', owner: '0:0', isEnabled: false, isActive: false },
-    ...{ startSeconds: 0, stopSeconds: 0, triggers: [], absentPrograms: [] },
+    ...{ startSeconds: 0, stopSeconds: 0, triggers: [], absentPrograms: [], rivals: [] },
     ...changes.program,
   });
   const id = program.kind === 'unit' ? program.unit : '';

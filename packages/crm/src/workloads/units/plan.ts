@@ -18,8 +18,8 @@ import { readinessParameters, unitCheckMeta } from '../common/checks.ts';
 import { findLaunchErrors, inspectLaunch, type LaunchFacts } from './launch.ts';
 import { findLocalDataErrors } from './local-data.ts';
 import {
-  findAmbiguityErrors,
   findProgramErrors,
+  findRivalErrors,
   findUnitErrors,
   inspectProgram,
   parseServiceProgram,
@@ -72,7 +72,7 @@ export async function findNewProgramErrors(
   programs: readonly InspectedProgram[],
 ): Promise<readonly string[]> {
   return [
-    ...programs.flatMap(({ program, facts }) => findAmbiguityErrors(program, facts)),
+    ...programs.flatMap(({ program, facts }) => findRivalErrors(program, facts)),
     ...(await findLocalDataErrors(context, programs)),
   ];
 }

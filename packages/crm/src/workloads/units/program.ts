@@ -23,8 +23,8 @@ export type ProgramFacts = {
   /** The unit's own timeouts, or 0 if they are unknown. A start may have Infinity; an unlimited stop counts as unknown. */
   readonly startSeconds: number;
   readonly stopSeconds: number;
-  /** The path of a command's program, if a unit has the same name. */
-  readonly namesake?: string;
+  /** Enabled or active units that run a command's program, with their arguments separated by spaces. */
+  readonly rivals: readonly { readonly unit: string; readonly args: string }[];
   /** The unit that a timer triggers. The user, the triggers and the programs above are then those of this unit. */
   readonly job?: {
     readonly unit: string;
@@ -62,9 +62,19 @@ ${FIND_OWNER}`;
 const INSPECT_COMMAND = `user=$2
 ${FIND_OWNER}
 path=$(command -v -- "$1") && [ -f "$path" ] && can "$user" -x "$path" && echo LoadState=loaded
-case $1 in */*) ;; *)
-  [ "$(systemctl show --property=LoadState --value -- "$1.service" 2>/dev/null)" != loaded ] || echo "namesake=$path"
-esac`;
+{ systemctl show --property=Id,ExecStart,ActiveState,UnitFileState '*.service' 2>/dev/null; echo; } |
+while IFS= read -r line; do
+  case $line in
+    Id=*) unit=\${line#Id=} ;;
+    ActiveState=activ* | UnitFileState=enabled) used=yes ;;
+    'ExecStart={ path='*)
+      program=\${line#*path=}
+      if [ "\${program%% ;*}" -ef "$path" ]; then words=\${line#*'argv[]='}; fi ;;
+    '')
+      if [ -n "\${used-}" ] && [ -n "\${words-}" ]; then printf 'rival=%s %s\\n' "$unit" "\${words% ; ignore_errors=*}"; fi
+      used= words= ;;
+  esac
+done`;
 
 export function parseServiceProgram(service: string, user: string): ServiceProgram {
   return /^\w[\w:.@\\-]*\.(service|timer)$/.test(service)
@@ -107,7 +117,10 @@ export function readProgramFacts(node: string, { first, all }: ProbeOutput): Pro
     isActive: /^(active|activating|reloading)$/.test(first('ActiveState')),
     startSeconds: first('TimeoutStartUSec') === 'infinity' ? Infinity : seconds('TimeoutStartUSec'),
     stopSeconds: seconds('TimeoutStopUSec'),
-    ...(first('namesake') !== '' && { namesake: first('namesake') }),
+    rivals: all('rival').map((line) => {
+      const [unit = '', , ...args] = line.split(' ');
+      return { unit, args: args.join(' ') };
+    }),
     ...(first('JobId') !== '' && {
       job: {
         unit: first('JobId'),
@@ -139,18 +152,22 @@ export function findProgramErrors(
       ];
 }
 
-/** systemctl accepts a unit's name without the suffix. As a command, it would run beside that unit. */
-export function findAmbiguityErrors(
+/** A command with its own arguments may be a second instance, which has other ports and files. */
+export function findRivalErrors(
   program: ServiceProgram,
   facts: readonly ProgramFacts[],
 ): readonly string[] {
-  const name = programName(program);
-  const path = facts.find(({ namesake }) => namesake !== undefined)?.namesake;
-  return path === undefined || program.kind === 'unit' || program.command.trim() !== name
-    ? []
-    : [
-        `${name} is the name of both a systemd unit and a program; enter ${name}.service for the unit, or ${path} to run the program without systemd`,
-      ];
+  if (program.kind === 'unit') return [];
+  const words = splitCommandLine(program.command);
+  const own = words.ok ? words.value.slice(1).join(' ') : '';
+  return facts.flatMap(({ node, rivals }) =>
+    rivals
+      .filter(({ args }) => own === '' || own === args)
+      .map(
+        ({ unit }) =>
+          `${node}: ${unit} also runs ${programName(program)}, so both would use the same ports and files; enter ${unit} instead of the command, or stop and disable that unit`,
+      ),
+  );
 }
 
 /** Checks what a unit runs and what starts it. Programs in `keptDirectory` cannot be checked until it is mounted. */

@@ -1,21 +1,23 @@
-/** Tests how `crm setup service` tells a unit from a command. */
+/** Tests how `crm setup service` treats a command whose program a unit also runs. */
 import t from 'tap';
 import { parseProbeOutput } from '#src/change/nodes.js';
 import {
-  findAmbiguityErrors,
+  findRivalErrors,
   parseServiceProgram,
   readProgramFacts,
 } from '#src/workloads/units/program.js';
 
-void t.test('a command that is only the name of a unit is refused', (t) => {
+void t.test('a command is refused if it would duplicate a unit', (t) => {
   const errors = (service: string, output: string): readonly string[] =>
-    findAmbiguityErrors(parseServiceProgram(service, 'root'), [
+    findRivalErrors(parseServiceProgram(service, 'root'), [
       readProgramFacts('haone', parseProbeOutput('')),
       readProgramFacts('hatwo', parseProbeOutput(output)),
     ]);
-  const namesake = 'namesake=/usr/sbin/nginx';
-  t.match(errors('nginx', namesake), [/nginx\.service for the unit, or \/usr\/sbin\/nginx to/]);
-  t.same(errors('nginx -c /srv/nginx.conf', namesake), []);
+  const rival = 'rival=nginx.service /usr/sbin/nginx -g daemon on;';
+  for (const command of ['nginx', '/usr/sbin/nginx', "nginx -g 'daemon on;'"])
+    t.match(errors(command, rival), [/^hatwo: nginx\.service also runs \S*nginx, so/], command);
+  t.same(errors('nginx -c /srv/nginx.conf', rival), []);
+  t.same(errors('nginx.service', rival), []);
   t.same(errors('nginx', ''), []);
   t.end();
 });

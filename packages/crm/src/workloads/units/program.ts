@@ -152,7 +152,10 @@ export function findProgramErrors(
       ];
 }
 
-/** A command with its own arguments may be a second instance, which has other ports and files. */
+/**
+ * A command with its own arguments may be a second instance, which has other ports and files. Holdfast's own units run
+ * placeholders such as `sleep infinity`.
+ */
 export function findRivalErrors(
   program: ServiceProgram,
   facts: readonly ProgramFacts[],
@@ -162,7 +165,7 @@ export function findRivalErrors(
   const own = words.ok ? words.value.slice(1).join(' ') : '';
   return facts.flatMap(({ node, rivals }) =>
     rivals
-      .filter(({ args }) => own === '' || own === args)
+      .filter(({ unit, args }) => !unit.startsWith('holdfast-') && (own === '' || own === args))
       .map(
         ({ unit }) =>
           `${node}: ${unit} also runs ${programName(program)}, so both would use the same ports and files; enter ${unit} instead of the command, or stop and disable that unit`,

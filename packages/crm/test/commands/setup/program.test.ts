@@ -19,5 +19,6 @@ void t.test('a command is refused if it would duplicate a unit', (t) => {
   t.same(errors('nginx -c /srv/nginx.conf', rival), []);
   t.same(errors('nginx.service', rival), []);
   t.same(errors('nginx', ''), []);
+  t.same(errors('/bin/sleep infinity', 'rival=holdfast-resources.service /bin/sleep infinity'), []);
   t.end();
 });

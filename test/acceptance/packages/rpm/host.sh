@@ -32,7 +32,8 @@ ln -sf bash /bin/sh
 # RHEL 8 has glibc 2.28 and the libraries of GCC 8.
 libraries=(
   {lib{c,m}.so.6,libdl.so.2,libpthread.so.0,ld-linux-{x86-64.so.2,aarch64.so.1}}\({,GLIBC_2.{2.5,3.{2..4},{3..28}}}\)
-  libstdc++.so.6\({,CXXABI_1.3{,.{1..11}},GLIBCXX_3.4{,.{1..25}}}\) libgcc_s.so.1\({,GCC_3.{0,4}}\)
+  libstdc++.so.6\({,CXXABI_1.3{,.{1..11}},GLIBCXX_3.4{,.{1..25}}}\) libgcc_s.so.1\({,GCC_3.{0,3,4},GCC_4.{2,3}.0}\)
+  libatomic.so.1\({,LIBATOMIC_1.0}\)
 )
 stand_in base-system 8 "Provides: ${libraries[*]/%/(64bit)} rtld(GNU_HASH)
 Provides: /bin/sh /usr/bin/perl /usr/sbin/groupadd /usr/sbin/useradd

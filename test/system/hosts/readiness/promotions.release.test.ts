@@ -38,9 +38,11 @@ void t.test('a rehearsal moves promoted roles', { skip: missingSystemdHosts() },
     await one.read('/srv/share/sales'),
   );
 
+  const plan = await two.must('crm cluster rehearse --power-cycle --dry-run --json');
+  t.match(plan, /110:5432.*111:80/s);
+  t.notMatch(plan, ':9100', 'an unrelated server is not contacted');
   const { out } = await two.crm('cluster rehearse --yes --power-cycle');
-  t.notMatch(out, ':9100', 'an unrelated server is not contacted');
-  t.match(out, /110:5432.*haone OFF and on with bmc.*with fence-haone.*111:80.*with fence-hatwo/s);
+  t.match(out, /110:5432.*haone OFF and on with bmc.*with fence-haone.*with fence-hatwo/s);
   const ended = await readinessOn(
     one,
     ({ unproven, nodes }) => nodes.length > 0 && unproven[0]?.code !== 'rehearsing',

@@ -104,5 +104,5 @@ done`,
   const state = script(node, `cibadmin -Ql | grep '<node_state .*uname="haone"'`);
   for (const pair of ['in_ccm="true"', 'crmd="online"', 'join="member"', 'expected="member"'])
     assert.ok(state.includes(pair), `${pair}: ${state}`);
-  script(node, `cibadmin -D -X '<rsc_location rsc="disks" id="${id}"/>'`);
+  script(node, `DRBD_RESOURCE=r0 cibadmin -D -X '<rsc_location rsc="disks" id="${id}"/>'`);
 }

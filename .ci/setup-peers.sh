@@ -84,7 +84,7 @@ build_host_images() {
     bash "$image" bookworm $offered mariadb-server redis-server samba smbclient mosquitto mosquitto-clients \
       python3-apt crmsh pacemaker-cli-utils pcs booth resource-agents-paf lintian man-db bash-completion zsh \
       corosync-qnetd corosync-qdevice nut-server nut-client keepalived rpm dnf zypper firewalld qemu-user libstdc++6-arm64-cross \
-      fence-agents libvirt-daemon-system qemu-system-x86 certbot pebble cron patroni python3-etcd
+      libatomic1-arm64-cross fence-agents libvirt-daemon-system qemu-system-x86 certbot pebble cron patroni python3-etcd
     [ "$(uname -m)" = x86_64 ] || return 0
     bash "$(dirname "$0")/../test/harness/scripts/kernel/compile.sh"
     bash "$image" trixie linux-image-amd64

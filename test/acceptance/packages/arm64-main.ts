@@ -25,7 +25,7 @@ async function failsOverToArm(pair: SystemdHosts): Promise<void> {
   const options = ['--only', 'holdfast-runtime', '--arch', 'arm64', '--uncompressed'];
   for (const program of ['package-deb.mjs', 'package-rpm.mjs'])
     runBuildProgram(program, [...options, '--to', pair.share]);
-  await two.install('rpm', 'qemu-user', 'libstdc++6-arm64-cross');
+  await two.install('rpm', 'qemu-user', 'libstdc++6-arm64-cross', 'libatomic1-arm64-cross');
   await two.must(INSTALL);
   assert.match(
     await two.must('readlink /proc/$(systemctl show -P MainPID holdfast)/exe'),

@@ -154,13 +154,16 @@ type Primitive = {
   readonly meta?: Parameters;
 };
 
-/** Returns the XML of a primitive resource. */
+const NO_MONITOR = [{ name: 'monitor', interval: '1h', enabled: 'false' }] as const;
+
+/** Returns the XML of a primitive resource. It has no default monitor, because the rows count the agent's calls. */
 export function primitive(
   id: string,
   parameters: Parameters = {},
   { ops = [], agent = 'class="ocf" provider="test" type="rec"', meta = {} }: Primitive = {},
 ): string {
-  const operations = ops.map(([op, own = {}]) => {
+  const isMonitored = ops.some(([{ name }]) => name === 'monitor');
+  const operations = (isMonitored ? ops : [...ops, NO_MONITOR]).map(([op, own = {}]) => {
     const key = `${id}-${op.name}-${op['interval'] ?? '0s'}`;
     const set = `<instance_attributes id="${key}-own">${pairs(`${key}-own`, own)}</instance_attributes>`;
     return `<op id="${key}" ${attributes({ interval: '0s', ...op })}>${set}</op>`;

@@ -7,8 +7,7 @@ import type { Row } from '../row.ts';
 import { type HistoryRecord, type OneNode, primitive, withNode, withOwnNode } from './node.ts';
 
 const EXECUTOR = 'packages/executor/executor';
-/** The interval differs from that of the default monitor, which replaces a removed one. */
-const MONITOR = { name: 'monitor', interval: '20s' };
+const MONITOR = { name: 'monitor', interval: '10s' };
 
 export const ROWS: readonly Row[] = [
   {
@@ -113,11 +112,11 @@ async function lateMonitor(node: OneNode): Promise<void> {
 
 async function removed({ configure, result, history }: OneNode): Promise<void> {
   await configure('less', primitive('less', {}, { ops: [[MONITOR]] }));
-  await result('less', 'monitor_20000');
+  await result('less', 'monitor_10000');
   await configure('less', primitive('less'));
   await eventually('its monitor has left the record', async () => {
     const entries = await history('less');
-    return !entries.some(({ id }) => id === 'less_monitor_20000') || entries;
+    return !entries.some(({ id }) => id === 'less_monitor_10000') || entries;
   });
 }
 

@@ -56,16 +56,21 @@ export function isAddedDelayWithheld(state: ControllerState): boolean {
   return pair !== undefined && withAddedHeadStart(state, pair).addedDelay !== undefined;
 }
 
+/** The pair is needed after every operation of a resource, and its inputs rarely change. */
+const knownPairs = new WeakMap<FencingConfig, { inputs: readonly unknown[]; pair: FencingPair }>();
+
 function withAddedHeadStart(state: ControllerState, pair: FencingPair): FencingPair {
-  const { config, replica } = state;
-  return withSafeHeadStart(pair, {
-    first: nodeNameOf(
-      state,
-      [...config.names.keys()].reduce((a, b) => (a < b ? a : b)),
-    ),
-    detectMs: detectionMs(state),
+  const { proofs } = state.replica;
+  const firstId = [...state.config.names.keys()].reduce((a, b) => (a < b ? a : b));
+  const [first, detectMs] = [nodeNameOf(state, firstId), detectionMs(state)];
+  const inputs = [...Object.values(pair), first, detectMs, proofs];
+  const known = knownPairs.get(pair.fencer);
+  if (known?.inputs.every((each, index) => each === inputs[index]) === true) return known.pair;
+  const safe = withSafeHeadStart(pair, {
+    first,
+    detectMs,
     drilledMs: (target, device) => {
-      const drills = replica.proofs.filter(
+      const drills = proofs.filter(
         (each) =>
           each.target === target && each.device === device.id && each.drilledMs !== undefined,
       );
@@ -74,6 +79,8 @@ function withAddedHeadStart(state: ControllerState, pair: FencingPair): FencingP
         ?.drilledMs;
     },
   });
+  knownPairs.set(pair.fencer, { inputs, pair: safe });
+  return safe;
 }
 
 /** Returns the pair as seen by the node that would fence `target`, or undefined if the cluster is no pair. */

@@ -49,7 +49,7 @@ export const RECORDED_ROWS = {
     hang: { row: 'kernel hang' },
     cut: { row: 'active node cut off' },
     unmetered: { row: 'power supply dead, outlet without a meter' },
-    postgres: { row: 'PostgreSQL (Pacemaker: with PAF), outlet off, after a drill' },
+    postgres: { row: "the primary's outlet is off, after a drill" },
     'primary-hang': { row: "the primary's node hangs, after a rehearsal" },
     arbitrator: { row: "the primary's node hangs, with an arbitrator" },
     service: { row: 'service crash, monitor every 10 s' },

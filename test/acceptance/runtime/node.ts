@@ -154,7 +154,7 @@ type Primitive = {
   readonly meta?: Parameters;
 };
 
-const NO_MONITOR = [{ name: 'monitor', interval: '1h', enabled: 'false' }] as const;
+const NO_MONITOR: readonly [OpText] = [{ name: 'monitor', interval: '1h', enabled: 'false' }];
 
 /** Returns the XML of a primitive resource. It has no default monitor, because the rows count the agent's calls. */
 export function primitive(

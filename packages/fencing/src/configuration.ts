@@ -24,7 +24,16 @@ export function machineSuffix({ replacements }: FencingConfig, target: NodeName)
   return replacement === undefined ? '' : ` ${replacement.stamp}`;
 }
 
+const knownConfigs = new WeakMap<Configuration, FencingConfig>();
+
+/** Returns the same object for the same configuration, so that results derived from it can be cached. */
 export function readFencingConfig(configuration: Configuration): FencingConfig {
+  const config = knownConfigs.get(configuration) ?? deriveFencingConfig(configuration);
+  knownConfigs.set(configuration, config);
+  return config;
+}
+
+function deriveFencingConfig(configuration: Configuration): FencingConfig {
   const replacements = configuration.nodes.flatMap(({ name, attributes }) => {
     const stamp = mergeNvSets(attributes).get(REPLACED_ATTRIBUTE);
     return stamp === undefined ? [] : { node: name, stamp };

@@ -56,15 +56,18 @@ export function isAddedDelayWithheld(state: ControllerState): boolean {
   return pair !== undefined && withAddedHeadStart(state, pair).addedDelay !== undefined;
 }
 
-/** The pair is needed after every operation of a resource, and its inputs rarely change. */
-const knownPairs = new WeakMap<FencingConfig, { inputs: readonly unknown[]; pair: FencingPair }>();
+type KnownPair = { readonly inputs: readonly unknown[]; readonly pair: FencingPair };
+
+/** The pair is needed as each node sees it after every operation of a resource, and its inputs rarely change. */
+const knownPairs = new WeakMap<FencingConfig, Map<NodeName, KnownPair>>();
 
 function withAddedHeadStart(state: ControllerState, pair: FencingPair): FencingPair {
   const { proofs } = state.replica;
   const firstId = [...state.config.names.keys()].reduce((a, b) => (a < b ? a : b));
   const [first, detectMs] = [nodeNameOf(state, firstId), detectionMs(state)];
   const inputs = [...Object.values(pair), first, detectMs, proofs];
-  const known = knownPairs.get(pair.fencer);
+  const byNode = knownPairs.getOrInsert(pair.fencer, new Map());
+  const known = byNode.get(pair.self);
   if (known?.inputs.every((each, index) => each === inputs[index]) === true) return known.pair;
   const safe = withSafeHeadStart(pair, {
     first,
@@ -79,7 +82,7 @@ function withAddedHeadStart(state: ControllerState, pair: FencingPair): FencingP
         ?.drilledMs;
     },
   });
-  knownPairs.set(pair.fencer, { inputs, pair: safe });
+  byNode.set(pair.self, { inputs, pair: safe });
   return safe;
 }
 

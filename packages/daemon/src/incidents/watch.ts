@@ -21,6 +21,8 @@ import { changedFindingsReport, PeerFindings } from './peer-findings.ts';
 import { type IncidentRecord, IncidentReporter } from './reporter.ts';
 
 const PAUSE = { leastMs: 500, mostMs: 5000, perMsOfWork: 20, afterErrorMs: 60_000 };
+/** An observation waits for the end of a burst of changes, such as a short failover, which it would slow down. */
+const BURST = { quietMs: 250, mostMs: 1000 };
 /** By then, a node without quorum has usually been fenced, or has joined the others. */
 const INQUORATE_MS = 60_000;
 /** A longer outage is an incident although it is planned. A patch may move a service, wait for its check, and move it back. */
@@ -74,7 +76,8 @@ export class IncidentWatch {
       }
       const pauseMs = Math.max(PAUSE.leastMs, (monotonicNow() - startedAt) * PAUSE.perMsOfWork);
       await sleep(Math.min(PAUSE.mostMs, pauseMs), undefined, { ref: false });
-      await changes.next(revision, PAUSE.mostMs);
+      if ((await changes.next(revision, PAUSE.mostMs)) !== revision)
+        await changes.untilQuiet(BURST.quietMs, BURST.mostMs);
     }
   }
 

@@ -30,6 +30,17 @@ export class ChangeWatch {
     return this.revision();
   }
 
+  /** Resolves when nothing has changed for `quietMs`, or after about `waitMs`. */
+  async untilQuiet(quietMs: number, waitMs: number): Promise<void> {
+    for (let waitedMs = 0; waitedMs < waitMs; waitedMs += quietMs) {
+      const before = this.#count;
+      await new Promise((resolve) => {
+        setTimeout(resolve, quietMs).unref();
+      });
+      if (before === this.#count) return;
+    }
+  }
+
   revision(): string {
     return `${this.#run}.${this.#count}`;
   }

@@ -176,11 +176,11 @@ export class PreflightRunner {
     const unit = units.unitOf(agent);
     if (unit !== undefined) {
       await withSystemd(this.#tools, (work) => work.finishReloads());
-      return examineUnit(
-        inspection,
-        unit,
-        otherResources(inspection.request).flatMap((each) => units.unitOf(each.agent) ?? []),
-      );
+      const all = inspection.request.resources.flatMap(({ op, isActive }) => {
+        const name = units.unitOf(op.agent);
+        return name === undefined ? [] : { name, isActive };
+      });
+      return examineUnit(inspection, unit, all);
     }
     const script = programs.lastPath(initScriptCandidates(root, agent.type));
     await checkNeed(inspection, {

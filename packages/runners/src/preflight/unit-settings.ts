@@ -3,7 +3,7 @@ import { basename, dirname } from 'node:path';
 import { describeFailedCommand } from '@holdfast/agent';
 import { monotonicNow } from '@holdfast/base';
 import { GUARD_DROP_IN } from '../systemd/guards/files.ts';
-import { parseShownProperties } from '../systemd/unit-properties.ts';
+import { parseShownProperties, UNIT_NAME } from '../systemd/unit-properties.ts';
 import { fileVersion } from './contents.ts';
 import type { Inspection } from './inspection.ts';
 import { packageVersionOf } from './packages.ts';
@@ -56,8 +56,14 @@ const PROPERTIES = [
 
 export type UnitProperty = (typeof PROPERTIES)[number];
 
-/** A list has one line for each entry. `text` is the unit file with its drop-ins. */
-export type UnitSettings = Readonly<Record<UnitProperty | 'text', string>>;
+/** A list has one line for each entry. */
+type ShownUnit = Readonly<Record<UnitProperty, string>>;
+
+/** `text` is the unit file with its drop-ins. */
+export type UnitSettings = ShownUnit & { readonly text: string };
+
+/** The unit of a resource, and whether the resource runs on this node. */
+export type ResourceUnit = { readonly name: string; readonly isActive: boolean };
 
 export type UnitCommand = { readonly words: readonly string[]; readonly flags: string };
 
@@ -70,40 +76,103 @@ const WATCHED = [
 ];
 const REMEMBER_MS = 1_800_000;
 
+/** Limits the output of one query, and the work that a round for a single resource does for the others. */
+const UNITS_PER_QUERY = 25;
+
 const cache = new Map<
   string,
-  { readonly version: string; readonly at: number; readonly units: readonly UnitSettings[] }
+  { readonly version: string; readonly at: number; readonly units: readonly ShownUnit[] }
 >();
 
-/** The settings of services are cached, because systemctl costs more than all other checks together. */
+/**
+ * The settings of services are cached, because systemctl costs more than all other checks together. Any start or reload
+ * outdates them all, so a query also renews those of the `upcoming` units, which this round examines next.
+ */
 export async function readUnitSettings(
   inspection: Inspection,
   names: readonly string[],
+  upcoming: readonly ResourceUnit[] = [],
 ): Promise<readonly UnitSettings[]> {
   if (names.length === 0) return [];
+  const units = [];
+  for (const unit of await currentUnits(inspection, names, upcoming)) {
+    let text = '';
+    for (const path of unitFiles(unit)) text += `${(await inspection.text(path)) ?? ''}\n`;
+    units.push({ ...unit, text: withInstance(text.replaceAll('\\\n', ' '), unit.Id) });
+  }
+  return units;
+}
+
+async function currentUnits(
+  inspection: Inspection,
+  names: readonly string[],
+  upcoming: readonly ResourceUnit[],
+): Promise<readonly ShownUnit[]> {
   for (const [key, { at }] of cache) if (monotonicNow() - at > REMEMBER_MS) cache.delete(key);
   const known = cache.get(names.join());
-  const files = (known?.units ?? []).flatMap(unitFiles);
+  const version = await versionOf(inspection, names, inspection.request.isActive);
+  if (known?.version === version && known.units.every(isSteady)) return known.units;
+  const others = await outdatedServices(inspection, known?.version === version ? [] : upcoming);
+  const shown = others.size === 0 ? [] : await queryTogether(inspection, names, others);
+  const units = shown.length > 0 ? shown : await queryUnits(inspection, names);
+  cache.set(names.join(), { version, at: monotonicNow(), units });
+  return units;
+}
+
+function isSteady({ Id, ActiveState, NeedDaemonReload }: ShownUnit): boolean {
+  return Id.endsWith('.service') && ActiveState.endsWith('active') && NeedDaemonReload === 'no';
+}
+
+/** Call this before the query, so that a change during the query outdates its result. */
+async function versionOf(
+  { paths }: Inspection,
+  names: readonly string[],
+  isActive: boolean,
+): Promise<string> {
+  const files = (cache.get(names.join())?.units ?? []).flatMap(unitFiles);
   const dropIns = names.flatMap((name) =>
     ['/etc', '/run'].map((top) => `${top}/systemd/system/${name}.d`),
   );
-  let version = `${inspection.request.isActive}`;
+  let version = `${isActive}`;
   for (const path of [...WATCHED, ...dropIns, ...files, ...files.map(dirname)])
-    version += fileVersion(await inspection.paths.look(path));
-  if (known?.version === version) return known.units;
-  const units = await queryUnits(inspection, names);
-  const isSteady = units.every(
-    ({ Id, ActiveState, NeedDaemonReload }) =>
-      Id.endsWith('.service') && ActiveState.endsWith('active') && NeedDaemonReload === 'no',
-  );
-  if (isSteady) cache.set(names.join(), { version, at: monotonicNow(), units });
-  return units;
+    version += fileVersion(await paths.look(path));
+  return version;
+}
+
+/** Returns the current version of each service among the first `units` whose cached settings are outdated. */
+async function outdatedServices(
+  inspection: Inspection,
+  units: readonly ResourceUnit[],
+): Promise<ReadonlyMap<string, string>> {
+  const { hasMetExcluded } = inspection.paths;
+  const versions = new Map<string, string>();
+  for (const { name, isActive } of units.slice(0, UNITS_PER_QUERY - 1)) {
+    if (!name.endsWith('.service') || !UNIT_NAME.test(name)) continue;
+    const version = await versionOf(inspection, [name], isActive);
+    if (cache.get(name)?.version !== version) versions.set(name, version);
+  }
+  // Another unit's file on a cluster filesystem must not excuse a problem of this one.
+  inspection.paths.hasMetExcluded = hasMetExcluded;
+  return versions;
+}
+
+/** Caches the `others`, and returns the units of `names`. Returns none after an error, which another unit may cause. */
+async function queryTogether(
+  inspection: Inspection,
+  names: readonly string[],
+  others: ReadonlyMap<string, string>,
+): Promise<readonly ShownUnit[]> {
+  const units = await queryUnits(inspection, [...others.keys(), ...names]).catch(() => []);
+  if (units.length !== others.size + names.length) return [];
+  for (const [index, [name, version]] of [...others].entries())
+    cache.set(name, { version, at: monotonicNow(), units: units.slice(index, index + 1) });
+  return units.slice(others.size);
 }
 
 async function queryUnits(
   inspection: Inspection,
   names: readonly string[],
-): Promise<readonly UnitSettings[]> {
+): Promise<readonly ShownUnit[]> {
   const ran = await inspection.host.run([
     'systemctl',
     'show',
@@ -116,14 +185,10 @@ async function queryUnits(
   const output = ran.stdout.replace(/^Exec\w+=\{ path=.*? ; status=\S+ \}$/gms, (all) =>
     all.replaceAll('\n', ';'),
   );
-  const units = [];
-  for (const block of output.trim().split('\n\n')) {
-    const unit = parseShownProperties([...PROPERTIES, 'text'], block);
-    if (unit.LoadState === '') throw new Error('the output of systemctl show was not understood');
-    let text = '';
-    for (const path of unitFiles(unit)) text += `${(await inspection.text(path)) ?? ''}\n`;
-    units.push({ ...unit, text: withInstance(text.replaceAll('\\\n', ' '), unit.Id) });
-  }
+  const blocks = output.trim().split('\n\n');
+  const units = blocks.map((block) => parseShownProperties(PROPERTIES, block));
+  if (units.some(({ LoadState }) => LoadState === ''))
+    throw new Error('the output of systemctl show was not understood');
   return units;
 }
 
@@ -136,16 +201,13 @@ function withInstance(text: string, unit: string): string {
 }
 
 /** The guard is left out, because a start by the cluster always meets its condition. */
-function unitFiles(unit: UnitSettings): readonly string[] {
+function unitFiles(unit: ShownUnit): readonly string[] {
   return [unit.FragmentPath, ...listed(unit, 'DropInPaths')].filter(
     (path) => path !== '' && basename(path) !== GUARD_DROP_IN,
   );
 }
 
-export function listed(
-  unit: UnitSettings,
-  ...properties: readonly UnitProperty[]
-): readonly string[] {
+export function listed(unit: ShownUnit, ...properties: readonly UnitProperty[]): readonly string[] {
   return properties
     .flatMap((name) => splitWords(unit[name]))
     .map((word) => word.replace(/\\([\\"$`])/g, '$1'));

@@ -12,6 +12,7 @@ import {
   listed,
   readUnitSettings,
   recordUnitFiles,
+  type ResourceUnit,
   type UnitSettings,
   writtenSettings,
 } from './unit-settings.ts';
@@ -19,13 +20,14 @@ import {
 const ALWAYS_PRESENT = /\.slice$|^(-\.mount|dbus\.socket|systemd-.*|(sysinit|basic)\.target)$/;
 const DEPTH_MAX = 8;
 
-/** `resources` are the units of all resources, each of which is examined separately. */
+/** `resources` are the units of all resources, which a round examines separately and in this order. */
 export async function examineUnit(
   inspection: Inspection,
   name: string,
-  resources: readonly string[],
+  resources: readonly ResourceUnit[],
 ): Promise<void> {
-  const [unit] = await readUnitSettings(inspection, [name]);
+  const upcoming = resources.slice(resources.findLastIndex((each) => each.name === name) + 1);
+  const [unit] = await readUnitSettings(inspection, [name], upcoming);
   if (unit === undefined || !checkLoaded(inspection, unit, 'unit')) return;
   await recordUnitFiles(inspection, unit);
   if (unit.RefuseManualStart === 'yes')
@@ -40,7 +42,7 @@ export async function examineUnit(
   )
     inspection.unknown.add(`the ports of ${name}, because it has no main process`);
   inspection.inheritsSockets = unit.TriggeredBy.includes('.socket');
-  const seen = new Set([unit.Id, ...resources]);
+  const seen = new Set([unit.Id, ...resources.map((each) => each.name)]);
   if (isTimerUnit(unit.Id)) await examineJob(inspection, unit, seen);
   await checkRequired(inspection, unit, seen, 1);
   for (const kind of ['Condition', 'Assert']) await checkConditions(inspection, unit, kind);

@@ -1,12 +1,13 @@
 /** Tests the runner against responses that real systemd gives too rarely or too briefly. See also test/system/hosts/units. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { milliseconds } from '@holdfast/base';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import type { OperationResult } from '@holdfast/executor';
+import type { ConfiguredService } from '@holdfast/runners';
 import t, { type Test } from 'tap';
 import { type FakeSystemd, fakeSystemd } from './fake-systemd.ts';
-import { type Harness, harness } from './support.ts';
+import { agentName, type Harness, harness, script } from './support.ts';
 
 type Place = {
   readonly systemd: FakeSystemd;
@@ -220,4 +221,30 @@ test('a unit is still stopped after its alias was removed', async (t, { systemd,
   t.match(await run('redis', 'monitor'), { rc: 0 });
   t.match(await run('redis', 'stop'), { rc: 0 });
   t.equal(systemd.active('redis-server.service'), 'inactive');
+});
+
+test('only a survey searches for systemctl again', async (t, { systemd }) => {
+  const toolFolder = t.testdir();
+  const service: ConfiguredService = {
+    ...{ resource: 'web', agent: agentName('systemd:web'), isManaged: false, guard: 'none' },
+    ...{ recorded: 'active', isActiveElsewhere: () => false },
+    ...{ hasCheck: false, mayRecycle: false, stopTimeoutMs: undefined },
+  };
+  const h = harness({
+    toolFolder,
+    unitFolder: systemd.unitFolder,
+    configuredServices: () => [service],
+  });
+  t.teardown(h.close);
+  const run = (task: string): Promise<OperationResult> => h.run(h.op('systemd:web', task));
+  const used = join(toolFolder, 'used');
+  mkdirSync(systemd.unitFolder);
+  systemd.set('web.service', 'loaded', 'active');
+  t.match(await run('monitor'), { rc: 0 });
+  script(join(toolFolder, 'systemctl'), `touch '${used}'; exec "$FAKE_SYSTEMD/bin/systemctl" "$@"`);
+  t.match(await run('start'), { rc: 0 });
+  t.notOk(existsSync(used));
+  await h.runners.surveyUnits();
+  t.match(await run('stop'), { rc: 0 });
+  t.ok(existsSync(used));
 });

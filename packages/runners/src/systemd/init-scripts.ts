@@ -11,7 +11,7 @@ import { lsbCode, lsbStatusCode, agentNotInstalledResult, agentRunResult } from 
 import { scriptUnitName } from './node-units.ts';
 import { runSystemd } from './runner.ts';
 import type { ServiceRequest } from './unit-run.ts';
-import { systemdProgramCandidates } from './unit-commands.ts';
+import { findSystemctl } from './unit-commands.ts';
 import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from '../types.ts';
 
 /** Finds the programs that a service needs, and determines whether it is a systemd unit. */
@@ -22,8 +22,7 @@ export async function locateService(tools: AgentRunnerTools, agent: AgentName): 
       agent.type,
       await programs.search(initScriptCandidates(root, agent.type)),
     );
-  if (units.unitOf(agent) !== undefined)
-    await programs.search(systemdProgramCandidates(tools, 'systemctl'));
+  if (units.unitOf(agent) !== undefined) await findSystemctl(tools);
 }
 
 /** Runs a service that has been located, either as a systemd unit or with its init script. */

@@ -12,7 +12,11 @@ import { type GuardClaim, type GuardedResource, mayAddGuard, ownParts } from './
 import { automountsOf, mountClaims, stopIdleAutomounts } from './guards/mounts.ts';
 import { locateService } from './init-scripts.ts';
 import { type ConfiguredService, scriptUnitName } from './node-units.ts';
-import { type SystemdUnitCommands, withSystemd } from './unit-commands.ts';
+import {
+  systemdProgramCandidates,
+  type SystemdUnitCommands,
+  withSystemd,
+} from './unit-commands.ts';
 import type { UnitFamily } from './unit-family.ts';
 import { isUnitActive, UNIT_NAME, type UnitProperties } from './unit-properties.ts';
 import { neighborNames, type UnitFacts, type UnitWarning, unitWarnings } from './unit-warnings.ts';
@@ -57,6 +61,7 @@ function surveyUnits(tools: AgentRunnerTools): Promise<readonly UnitWarning[] | 
     const hasUnits = [named, guarded, ownDropIns(tools)].some(({ length }) => length > 0);
     if (named.length === 0) await guardContainers(tools, []);
     if (!hasUnits && (unplaced.length === 0 || !tools.units.dropIns.hasDirectory())) return [];
+    await tools.programs.search(systemdProgramCandidates(tools, 'systemctl'));
     return withSystemd(tools, async (work) => {
       const look = await tools.units.dormant.reader(work);
       const [isStopping, daemon, ofUnplaced, ...read] = await Promise.all([

@@ -36,6 +36,12 @@ export function systemdProgramCandidates(
   return directories.map((directory) => join(directory, name));
 }
 
+/** Every operation and preflight check needs systemctl, so once it has been found, only a survey searches again. */
+export async function findSystemctl(tools: AgentRunnerTools): Promise<string | undefined> {
+  const candidates = systemdProgramCandidates(tools, 'systemctl');
+  return tools.programs.lastPath(candidates) ?? tools.programs.search(candidates);
+}
+
 export function unitFailure(reason: string): OperationResult {
   return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.error, 'done', reason);
 }
@@ -243,7 +249,7 @@ export async function withSystemd<Value>(
   tools: AgentRunnerTools,
   use: (work: SystemdUnitCommands) => Promise<Value>,
 ): Promise<Value | undefined> {
-  const path = await tools.programs.search(systemdProgramCandidates(tools, 'systemctl'));
+  const path = await findSystemctl(tools);
   if (path === undefined || !tools.units.dropIns.hasDirectory()) return undefined;
   const work = new SystemdUnitCommands(unrecorded(tools), path, `survey-${randomUUID()}`);
   const timer = setTimeout(work.kill, SURVEY_MS_MAX);

@@ -1,7 +1,7 @@
 /** The state that all operations on a node's units share. */
 import { realpath } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { type AgentName, systemdUnitName } from '@holdfast/base';
+import { type AgentName, monotonicNow, systemdUnitName } from '@holdfast/base';
 import { readTextIfPresent, statIfPresent } from '../metadata/files.ts';
 import { DormantUnits } from './dormant-units.ts';
 import { UnitDropIns } from './drop-ins.ts';
@@ -45,7 +45,7 @@ export class NodeUnits {
   /** The unit to which each known init script redirects, or undefined if the script does the work itself. */
   readonly #scripts = new Map<string, string | undefined>();
   /** The units with a start or stop in progress, once for each operation. */
-  readonly #changing: string[] = [];
+  readonly #changing = new Set<{ readonly unit: string; readonly at: number }>();
   readonly #observers = new Set<Set<string>>();
 
   constructor(directory: string | undefined, root: string) {
@@ -76,18 +76,20 @@ export class NodeUnits {
 
   /** Returns the function that ends the change. */
   beginChange(unit: string): () => void {
-    this.#changing.push(unit);
+    const change = { unit, at: monotonicNow() };
+    this.#changing.add(change);
     for (const changed of this.#observers) changed.add(unit);
-    return () => void this.#changing.splice(this.#changing.indexOf(unit), 1);
+    return () => void this.#changing.delete(change);
   }
 
-  countChanges(): number {
-    return this.#changing.length;
+  /** Counts the starts and stops in progress that have begun at or after this monotonic time. */
+  countChanges(since: number): number {
+    return [...this.#changing].filter(({ at }) => at >= since).length;
   }
 
   /** Gives `work` a live set of the units whose start or stop overlaps with it, and whose state it cannot rely on. */
   async observe<Value>(work: (changed: ReadonlySet<string>) => Promise<Value>): Promise<Value> {
-    const changed = new Set(this.#changing);
+    const changed = new Set([...this.#changing].map(({ unit }) => unit));
     this.#observers.add(changed);
     return work(changed).finally(() => this.#observers.delete(changed));
   }

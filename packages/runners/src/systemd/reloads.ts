@@ -1,8 +1,14 @@
 /** Reloads systemd's configuration. A reload reads every unit, so concurrent operations share one. */
-import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
+import { monotonicNow } from '@holdfast/base';
+import { isDoneWithin } from '../time-limit.ts';
 
-/** Starts that have shared a reload end together, so the starts that replace them ask within about this time. */
-const GATHER_MS = 200;
+/**
+ * Starts that have shared a reload end together, so the starts that replace them ask at about the same time. One that
+ * misses the reload stays out of step, and doubles the reloads of all later starts. The spread grows with the host's
+ * load, and so does the duration of a reload, which is also what a further one would cost. That is therefore the wait.
+ */
+const GATHER_MS = { least: 200, most: 2000 };
 /** The stops of a move follow each other within this time. */
 const QUIET_MS = 2000;
 /** An operation that hangs postpones a reload by no more than this many periods. */
@@ -10,16 +16,29 @@ const POSTPONEMENTS_MAX = 5;
 
 export class SystemdReloads {
   readonly #reload: () => Promise<unknown>;
-  readonly #countChanges: () => number;
+  readonly #countChanges: (since: number) => number;
+  readonly #now: () => number;
   #running: Promise<unknown> = Promise.resolve();
   #next: Promise<unknown> | undefined;
   #requests = 0;
+  #onRequest: (() => void) | undefined;
   #postponed: NodeJS.Timeout | undefined;
+  /** When the last two reloads began. */
+  #begunAt = { earlier: -Infinity, last: -Infinity };
+  #tookMs = 0;
 
-  /** `countChanges` returns the number of starts and stops in progress, including those that wait for a reload. */
-  constructor(reload: () => Promise<unknown>, countChanges: () => number) {
+  /**
+   * `countChanges` returns the number of starts and stops in progress that are no older than `since`, including those
+   * that wait for a reload.
+   */
+  constructor(
+    reload: () => Promise<unknown>,
+    countChanges: (since: number) => number,
+    now: () => number = monotonicNow,
+  ) {
     this.#reload = reload;
     this.#countChanges = countChanges;
+    this.#now = now;
   }
 
   /** Resolves after a reload that has begun after this call. */
@@ -27,9 +46,10 @@ export class SystemdReloads {
     clearTimeout(this.#postponed);
     this.#postponed = undefined;
     this.#requests += 1;
+    this.#onRequest?.();
     return (this.#next ??= this.#gather().then(() => {
       [this.#next, this.#requests] = [undefined, 0];
-      return (this.#running = this.#reload());
+      return (this.#running = this.#run());
     }));
   }
 
@@ -38,7 +58,7 @@ export class SystemdReloads {
     if (this.#next !== undefined) return;
     clearTimeout(this.#postponed);
     this.#postponed = setTimeout(() => {
-      if (left > 1 && this.#countChanges() > 0) this.postpone(left - 1);
+      if (left > 1 && this.#countChanges(-Infinity) > 0) this.postpone(left - 1);
       else void this.request();
     }, QUIET_MS).unref();
   }
@@ -48,9 +68,26 @@ export class SystemdReloads {
     return this.#postponed === undefined ? (this.#next ?? this.#running) : this.request();
   }
 
-  /** A single operation does not wait, nor do several that have all asked. */
+  async #run(): Promise<void> {
+    this.#begunAt = { earlier: this.#begunAt.last, last: this.#now() };
+    await this.#reload();
+    this.#tookMs = this.#now() - this.#begunAt.last;
+  }
+
+  /**
+   * Waits until there is a request for each operation in progress, or for the one that replaces it. A single operation
+   * does not wait. A slow one is no longer awaited once it has outlasted two reloads.
+   */
   async #gather(): Promise<void> {
     await Promise.all([this.#running, setImmediate()]);
-    if (this.#countChanges() > this.#requests) await sleep(GATHER_MS);
+    const { promise: gathered, resolve } = Promise.withResolvers<undefined>();
+    let expected = 0;
+    this.#onRequest = (): void => {
+      expected = Math.max(expected, this.#countChanges(this.#begunAt.earlier));
+      if (this.#requests >= expected) resolve(undefined);
+    };
+    this.#onRequest();
+    await isDoneWithin(gathered, Math.min(GATHER_MS.most, Math.max(GATHER_MS.least, this.#tookMs)));
+    this.#onRequest = undefined;
   }
 }

@@ -77,7 +77,9 @@ async function perform(run: UnitRun): Promise<OperationResult> {
     const why = `a systemd unit does not support the ${task} action`;
     return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.unimplemented, 'error', why);
   }
-  const unit = await findUnit(run);
+  // A start counts from its first query, so that another start's reload waits for it.
+  const endLookup = task === 'start' ? run.tools.units.beginChange(run.name) : undefined;
+  const unit = await findUnit(run).finally(endLookup);
   if (unit === undefined) return run.work.failure;
   run.tools.units.startCommands.set(run.op.resource, unitStartCommands(unit));
   if (task === 'monitor' && run.op.intervalMs === 0) await adoptTimer(run.tools, unit);

@@ -229,7 +229,7 @@ function sharedOf(tools: AgentRunnerTools, systemctl: string): Shared {
     const ask = systemctlOf(unrecorded(tools), systemctl, `units-${randomUUID()}`);
     const reload = (): Promise<ChildEnd> =>
       new Promise((resolve) => ask(['daemon-reload'], resolve));
-    const reloads = new SystemdReloads(reload, () => tools.units.countChanges());
+    const reloads = new SystemdReloads(reload, (since) => tools.units.countChanges(since));
     return { states: new SystemdUnitStates(ask), reloads };
   });
 }

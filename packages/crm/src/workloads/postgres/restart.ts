@@ -5,7 +5,7 @@
  * A standby needs at least its primary's limits, and keeps them when it is promoted. A switchover therefore cannot lower
  * one. The primary is then restarted in place, and the standby once more after it has replayed the new limits.
  */
-import { fail, listOf, ok } from '@holdfast/base';
+import { fail, listOf, ok, type Result } from '@holdfast/base';
 import type { NodePair } from '../../change/nodes.ts';
 import {
   type ChangeContext,
@@ -27,7 +27,13 @@ import {
   waitForStandby,
   waitUntil,
 } from './database.ts';
-import { findServers, queryServer, readPending, readPendingNames } from './servers.ts';
+import {
+  findServers,
+  queryServer,
+  readPending,
+  readPendingNames,
+  type ServerPair,
+} from './servers.ts';
 
 type RestartInput = DatabaseChoice & {
   readonly inPlace: boolean;
@@ -36,7 +42,13 @@ type RestartInput = DatabaseChoice & {
   readonly json: boolean;
 };
 
-type Place = { readonly shell: CrmShell; readonly nodes: NodePair; readonly database: Database };
+type Place = {
+  readonly shell: CrmShell;
+  readonly nodes: NodePair;
+  readonly database: Database;
+  /** The servers at the time of the plan. */
+  readonly planned: ServerPair;
+};
 
 /** The record's data once the clients use a restarted server. */
 const PRIMARY_DONE = 'primary-restarted';
@@ -60,7 +72,7 @@ async function planRestart(context: ChangeContext, input: RestartInput): Promise
   const [own, other] = await Promise.all([readPending(primary), readPending(standby)]);
   if (!own.ok) return own;
   if (!other.ok) return other;
-  const place = { shell, nodes, database };
+  const place = { shell, nodes, database, planned: servers.value };
   const isResumed = unfinishedRecord(context, change)?.data === PRIMARY_DONE;
   const isStandbyEnough = own.value.length === 0 && (isResumed || other.value.length > 0);
   const lowered = own.value.filter(({ isLowered }) => isLowered).map(({ name }) => name);
@@ -156,11 +168,10 @@ async function restartStandby(place: Place): Promise<Outcome> {
 }
 
 /** Returns the standby's node once it has replayed what the primary has written so far, which includes its limits. */
-async function waitForReplay({ shell, nodes, database }: Place): Promise<Outcome<string>> {
+async function waitForReplay(place: Place): Promise<Outcome<string>> {
   let position: string | undefined;
-  return followProgress(shell, REPLAY_STALL_MS, async (): Promise<Progress<string>> => {
-    const current = await readDatabase(shell, database.id);
-    const servers = current.ok ? await findServers(nodes, current.value) : current;
+  return followProgress(place.shell, REPLAY_STALL_MS, async (): Promise<Progress<string>> => {
+    const servers = await currentServers(place);
     if (!servers.ok) return { kind: 'pending', text: servers.fault };
     const { primary, standby } = servers.value;
     const written = await queryServer(primary, "SELECT pg_current_wal_flush_lsn() - '0/0';");
@@ -173,9 +184,13 @@ async function waitForReplay({ shell, nodes, database }: Place): Promise<Outcome
   });
 }
 
-async function verify({ shell, nodes, database }: Place): Promise<Outcome<string>> {
-  const current = await readDatabase(shell, database.id);
-  const servers = current.ok ? await findServers(nodes, current.value) : current;
+async function currentServers(place: Place): Promise<Result<ServerPair, string>> {
+  const current = await readDatabase(place.shell, place.database.id);
+  return current.ok ? findServers(place.nodes, current.value, place.planned) : current;
+}
+
+async function verify(place: Place): Promise<Outcome<string>> {
+  const servers = await currentServers(place);
   const pending = servers.ok ? await readPendingNames(servers.value) : servers;
   if (!pending.ok) return pending;
   if (pending.value.length === 0) return ok('Both servers use their configured settings.');

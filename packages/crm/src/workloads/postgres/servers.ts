@@ -20,19 +20,25 @@ const LIMITS = Object.keys(POSTGRES_RECOVERY_SETTINGS).join("', '");
 const PENDING = `SELECT name, CASE WHEN name IN ('${LIMITS}') THEN setting::numeric > ${POSTGRES_FILE_VALUE}::numeric END
 FROM pg_settings s WHERE pending_restart OR ${POSTGRES_IS_RAISED} ORDER BY name;`;
 
-/** A node that is down would keep its old settings, so both servers must run. */
+/**
+ * A node that is down would keep its old settings, so both servers must run. A search inspects every database of a
+ * host, so the `known` servers are kept for as long as they respond.
+ */
 export async function findServers(
   nodes: NodePair,
   database: Database,
+  known?: ServerPair,
 ): Promise<Result<ServerPair, string>> {
   const { id, primary, parameters } = database;
   const [unavailable] = nodes.flatMap(({ name }) => findUnavailable(database, name) ?? []);
   if (unavailable !== undefined) return fail(unavailable);
   if (primary === undefined) return fail(`${id} has no primary; see crm explain ${id}`);
   const resource = { id, parameters: new Map(Object.entries(parameters)) };
-  const servers = await onBothNodes(startingWith(nodes, primary), (node) =>
-    findRunningServer(node, resource),
-  );
+  const servers = await onBothNodes(startingWith(nodes, primary), async (node) => {
+    const server = [known?.primary, known?.standby].find((each) => each?.node.name === node.name);
+    const responds = server !== undefined && (await queryServer(server, 'SELECT 1;')).ok;
+    return responds ? ok(server) : findRunningServer(node, resource);
+  });
   return servers.ok ? ok({ primary: servers.value[0], standby: servers.value[1] }) : servers;
 }
 

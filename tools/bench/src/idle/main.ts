@@ -4,7 +4,9 @@ import { monotonicNow } from '@holdfast/base';
 import { runTool } from '@holdfast/harness/command.js';
 import { CHECK_HELP } from '../check.ts';
 import {
+  asPostgres,
   createDatabases,
+  DATA,
   databaseConfiguration,
   FOR_POSTGRES,
   untilReplicating,
@@ -35,6 +37,12 @@ const DISK = '/var/lib/postgresql';
 const CREATE_DISK = `set -e; truncate -s 2G /var/lib/disk.img
   mkfs.ext4 -q -E lazy_itable_init=0,lazy_journal_init=0 /var/lib/disk.img
   mount --mkdir -o loop /var/lib/disk.img ${DISK}`;
+/**
+ * A new server writes several hundred kB once, when autovacuum first visits each database and at its first checkpoint.
+ * If that fell into the window, it would be counted for every minute of a day.
+ */
+const DISABLE_AUTOVACUUM = `echo 'autovacuum = off' >>${DATA}/postgresql.conf`;
+const CHECKPOINT = asPostgres('psql -Xc checkpoint');
 /** The fields of a block device's `stat` file, and the size of its sectors. */
 const STAT = { sectorsWritten: 6, flushes: 15, sectorBytes: 512 };
 
@@ -74,8 +82,10 @@ async function measureQuery(
 const measure: PairMeasure = async (pair, whenAllAreReady) => {
   for (const name of pair.machines) await pair.run(name, CREATE_DISK);
   await createDatabases(pair);
+  for (const name of pair.machines) await pair.run(name, DISABLE_AUTOVACUUM);
   await pair.configure(databaseConfiguration(pair));
   const primary = await untilReplicating(pair);
+  await pair.run(primary, CHECKPOINT);
   await sleep(WARM_UP_MS);
   await whenAllAreReady();
   await pair.run(primary, `sync -f ${DISK}`);

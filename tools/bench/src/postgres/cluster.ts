@@ -21,7 +21,7 @@ function bindir(): string {
   return `/usr/lib/postgresql/${Math.max(...readdirSync('/usr/lib/postgresql').map(Number))}/bin`;
 }
 
-function asPostgres(command: string): string {
+export function asPostgres(command: string): string {
   return `cd / && runuser -u postgres -- ${bindir()}/${command}`;
 }
 

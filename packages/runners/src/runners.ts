@@ -140,7 +140,8 @@ export function createRunners(given: RunnersOptions): Runners {
   const hostEnvironment = readHostEnvironment();
   const env = agentEnvironment({ ...options, stateFolder, hostEnvironment });
   const find = (): Promise<FoundAgentModules> => findAgentModules(options.moduleRoot ?? root);
-  const host = new PluginHost({ modules: options.plugins, find, stateFolder, env }, log);
+  const { plugins: modules, resourcePlugins: resourceModules = [] } = options;
+  const host = new PluginHost({ modules, resourceModules, find, stateFolder, env }, log);
   const watches = openResourceWatches(options);
   const journal = new AgentRunJournal(root, log);
   const childOptions = openChildOptions(root, journal);

@@ -22,6 +22,8 @@ export type AgentRunnerOptions = {
   readonly fencePaths: readonly string[];
   /** Modules that export agents. A plugin takes precedence over an executable with the same name. */
   readonly plugins: readonly string[];
+  /** More such modules, with only resource agents. They take no memory in the process of the fence agents. */
+  readonly resourcePlugins?: readonly string[] | undefined;
   /** The directory of Pacemaker-compatible commands for agents. It precedes the host's directories in PATH. */
   readonly toolFolder?: string | undefined;
   /** The directory of alert agents that are configured without a path. */

@@ -1,6 +1,6 @@
 /** Tests that a plugin affects only its own resources. */
 import { execFileSync, spawn } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,7 +12,7 @@ import t, { type Test } from 'tap';
 import { agentName, groupOf, type Harness, harness, pidsIn, TEST_PLUGIN } from './support.ts';
 
 /** Installs an agent whose start runs `body`, and whose monitor reports its PID. */
-function install(h: Harness, name: string, body: string): string {
+function install(h: Pick<Harness, 'root'>, name: string, body: string): string {
   const directory = join(h.root, 'etc/holdfast/agents');
   const path = join(directory, `${name}.mjs`);
   mkdirSync(directory, { recursive: true });
@@ -111,6 +111,20 @@ void t.test(
     await eventually('the old process to exit', () => groupOf(old) === undefined);
   },
 );
+
+void t.test('the process that imports a resource agent for its metadata ends', async (t) => {
+  const files = { root: t.testdir() };
+  const module = install(files, 'large', '');
+  appendFileSync(module, "fs.appendFileSync(root + '/pids', process.pid + '\\n');");
+  const h = open(t, { plugins: [TEST_PLUGIN], resourcePlugins: [module] });
+  await h.runners.loaded();
+  const importers = pidsIn(join(files.root, 'pids'));
+  t.equal(importers.length, 1);
+  await eventually('its exit', () => importers.every((pid) => groupOf(pid) === undefined));
+  t.match(await h.fence({ agent: 'fence-test' }), { code: 0 });
+  t.match(await h.run(h.op('ocf:acme:large', 'start')), { rc: 0 });
+  t.same(h.notes, []);
+});
 
 void t.test('a looping plugin ends with its daemon, and its service survives', async (t) => {
   const h = open(t);

@@ -49,6 +49,7 @@ export type Agents = {
   readonly fence?: Readonly<Record<string, string>>;
   readonly init?: Readonly<Record<string, string>>;
   readonly plugins?: readonly string[];
+  readonly resourcePlugins?: readonly string[];
   readonly ocfPaths?: readonly string[];
   readonly unitFolder?: string;
   readonly configuredServices?: () => readonly ConfiguredService[];
@@ -79,6 +80,7 @@ export function harness(agents: Agents = {}): Harness {
     ocfPaths: agents.ocfPaths ?? [join(root, 'ocf')],
     fencePaths: [join(root, 'sbin'), ...(agents.fencePaths ?? [])],
     plugins: agents.plugins ?? [],
+    resourcePlugins: agents.resourcePlugins,
     unitFolder: agents.unitFolder,
     configuredServices: agents.configuredServices ?? (() => []),
     toolFolder: agents.toolFolder,

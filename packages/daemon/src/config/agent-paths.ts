@@ -8,14 +8,15 @@ type AgentPlaces = {
   readonly ocf: string[];
   readonly fence: string[];
   /** Modules of agents that run as plugins. */
-  readonly plugins: string[];
+  readonly fencePlugins: string[];
+  readonly resourcePlugins: string[];
   /** Directory of the commands that agents call, such as `crm_attribute`. */
   readonly tools: string;
   /** Directory of the alert agents. */
   readonly alerts: string;
 };
 
-const PLUGINS = [
+const RESOURCE_PLUGINS = [
   'dummy',
   'service',
   'compose',
@@ -26,14 +27,18 @@ const PLUGINS = [
   'kubernetes',
   'vm',
   'volume',
-  ...BUILT_IN_FENCE_AGENTS,
 ];
+
+function installedModules(agents: readonly string[]): string[] {
+  return agents.map(installedAgentModule).filter((path) => existsSync(path));
+}
 
 export function agentPaths(paths: DaemonPaths): AgentPlaces {
   return {
     ocf: [...paths.ocf, installedFolder('agents/ocf')],
     fence: [...paths.fence, installedFolder('agents/sbin')],
-    plugins: PLUGINS.map(installedAgentModule).filter((path) => existsSync(path)),
+    fencePlugins: installedModules(BUILT_IN_FENCE_AGENTS),
+    resourcePlugins: installedModules(RESOURCE_PLUGINS),
     alerts: installedFolder('agents/alerts'),
     tools: installedFolder('libexec'),
   };

@@ -41,9 +41,10 @@ async function withHostAgents<Value>(
   chmodSync(root, 0o711);
   const paths = pathsUnder(process.env['HOLDFAST_ROOT'] ?? '/', undefined);
   const places = agentPaths(paths);
+  const plugins = EXECUTABLE.test(agent) ? [] : [...places.resourcePlugins, ...places.fencePlugins];
   const runners = createRunners({
     ...{ root, moduleRoot: paths.root, ocfPaths: places.ocf, fencePaths: places.fence },
-    ...{ plugins: EXECUTABLE.test(agent) ? [] : places.plugins, toolFolder: places.tools },
+    ...{ plugins, toolFolder: places.tools },
     ...{ log: () => undefined, onExit: () => undefined, onFenceExit },
   });
   try {

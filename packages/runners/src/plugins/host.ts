@@ -6,7 +6,7 @@ import { type BrokenAgentModule, type FoundAgentModules, isModuleNamed } from '.
 import type { PluginEnd } from './pending-operations.ts';
 import type { LoadedPlugin, PluginJob, PluginName, PluginSettings } from './protocol.ts';
 import { PluginSource } from './source.ts';
-import { BUILT_IN_FENCING } from './start-process.ts';
+import { BUILT_IN_FENCING, BUILT_IN_METADATA } from './start-process.ts';
 import type { PluginSupervisor } from './supervisor.ts';
 
 /** How long after startup executables wait for custom plugins, which take precedence if they have the same name. */
@@ -15,6 +15,8 @@ const STARTUP_MS_MAX = 2000;
 export type PluginHostOptions = PluginSettings & {
   /** The built-in modules. */
   readonly modules: readonly string[];
+  /** Further built-in modules, which have no fence agents. */
+  readonly resourceModules: readonly string[];
   readonly find: () => Promise<FoundAgentModules>;
 };
 
@@ -25,7 +27,7 @@ export class PluginHost {
   readonly #settings: PluginSettings;
   readonly #find: PluginHostOptions['find'];
   readonly #log: (note: Note) => void;
-  readonly #builtIn: PluginSource;
+  readonly #builtIn: readonly PluginSource[];
   readonly #custom = new Map<string, PluginSource>();
   readonly #plugins = new Map<PluginName, LoadedPlugin & { readonly source: PluginSource }>();
   readonly #waiters = new Set<Waiter>();
@@ -37,12 +39,17 @@ export class PluginHost {
   #isStarting = true;
   #isClosed = false;
 
-  constructor({ modules, find, ...settings }: PluginHostOptions, log: (note: Note) => void) {
+  constructor(
+    { modules, resourceModules, find, ...settings }: PluginHostOptions,
+    log: (note: Note) => void,
+  ) {
     this.#settings = settings;
     this.#find = find;
     this.#log = log;
-    this.#builtIn = this.#newSource(BUILT_IN_FENCING);
-    if (modules.length > 0) this.#builtIn.load(modules.map((path) => ({ path, version: '' })));
+    this.#builtIn = [
+      this.#loadBuiltIn(BUILT_IN_FENCING, modules),
+      this.#loadBuiltIn(BUILT_IN_METADATA, resourceModules),
+    ];
     void this.refresh(false);
     void isDoneWithin(this.loaded(), STARTUP_MS_MAX).then(() => {
       this.#isStarting = false;
@@ -106,7 +113,7 @@ export class PluginHost {
     if (this.version(name) === '') return undefined;
     if (this.has(name) || !isProgram) return this.#locateModule(name);
     const mayAppear = (): boolean =>
-      this.#isStarting || this.#builtIn.isLoading || this.#isLoadingModuleNamed(name);
+      this.#isStarting || this.#isLoadingBuiltIn() || this.#isLoadingModuleNamed(name);
     return mayAppear() ? this.#until(() => this.has(name) || !mayAppear()) : undefined;
   }
 
@@ -125,11 +132,11 @@ export class PluginHost {
     this.#isClosed = true;
     this.#plugins.clear();
     this.#wake();
-    await Promise.all([this.#builtIn, ...this.#custom.values()].map((source) => source.close()));
+    await Promise.all([...this.#builtIn, ...this.#custom.values()].map((source) => source.close()));
   }
 
   async #locateModule(name: PluginName): Promise<void> {
-    await this.#until(() => !this.#builtIn.isLoading);
+    await this.#until(() => !this.#isLoadingBuiltIn());
     if (this.version(name) === '') return;
     if (this.has(name)) await isDoneWithin(this.refresh(false), REFRESH_MS_MAX);
     else await this.refresh(true);
@@ -147,6 +154,16 @@ export class PluginHost {
     );
   }
 
+  #isLoadingBuiltIn(): boolean {
+    return this.#builtIn.some(({ isLoading }) => isLoading);
+  }
+
+  #loadBuiltIn(name: string, paths: readonly string[]): PluginSource {
+    const source = this.#newSource(name);
+    if (paths.length > 0) source.load(paths.map((path) => ({ path, version: '' })));
+    return source;
+  }
+
   #newSource(name: string): PluginSource {
     const onChange = (): void => {
       this.#index();
@@ -157,7 +174,7 @@ export class PluginHost {
   /** Returns the sources in order of precedence. */
   #sources(): readonly PluginSource[] {
     const paths = new Set(this.#found?.modules.map(({ path }) => path));
-    return [this.#builtIn, ...[...paths].flatMap((path) => this.#custom.get(path) ?? [])];
+    return [...this.#builtIn, ...[...paths].flatMap((path) => this.#custom.get(path) ?? [])];
   }
 
   #loadChanges(found: FoundAgentModules, triesAgain: boolean): void {
@@ -179,7 +196,7 @@ export class PluginHost {
 
   /** Rebuilds the table of plugins. It stays empty until the built-in ones, which take precedence, are known. */
   #index(): void {
-    if (this.#builtIn.isLoading) return;
+    if (this.#isLoadingBuiltIn()) return;
     const broken = [...(this.#found?.broken ?? [])];
     this.#plugins.clear();
     for (const source of this.#sources()) {

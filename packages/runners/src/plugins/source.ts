@@ -1,8 +1,8 @@
-/** The plugins of one custom module, or of all built-in modules, and the processes in which they run. */
+/** The plugins of one custom module, or of a group of built-in modules, and the processes in which they run. */
 import { monotonicNow, note } from '@holdfast/base';
 import type { AgentModule, BrokenAgentModule } from './discovery.ts';
 import type { LoadedPlugin, PluginLoad, PluginName, UnusableModule } from './protocol.ts';
-import { BUILT_IN_FENCING } from './start-process.ts';
+import { BUILT_IN_LOADERS } from './start-process.ts';
 import { PluginSupervisor, type PluginSupervisorOptions } from './supervisor.ts';
 
 /** An unusable module is not imported again for this long, unless it changes or the cause may be in another file. */
@@ -30,7 +30,7 @@ export class PluginSource {
   #renewedAt = -Infinity;
   #isLikelyToFail = false;
 
-  /** `name` is the path of a custom module, or `BUILT_IN_FENCING`. */
+  /** `name` is the path of a custom module, or one of `BUILT_IN_LOADERS`. */
   constructor(name: string, options: Options) {
     this.#name = name;
     this.#options = options;
@@ -109,9 +109,11 @@ export class PluginSource {
     this.#loadedAt = monotonicNow();
     const fenceAgents = plugins.filter(({ key }) => key.startsWith('stonith:'));
     const [first] = plugins;
-    if (this.#name === BUILT_IN_FENCING) {
+    if (BUILT_IN_LOADERS.includes(this.#name)) {
       this.plugins = plugins;
       for (const { key } of fenceAgents) this.#current.set(key, loader);
+      // A loader that has reported nothing keeps trying.
+      if (first !== undefined && fenceAgents.length === 0) this.#retire(loader);
     } else if (first === undefined) this.#retire(loader);
     else {
       const used = plugins.filter(({ key }) => this.#current.has(key));

@@ -11,13 +11,16 @@ import { PLUGIN_CHANNEL_FD, readPluginMessages, sendPluginMessage } from './chan
 import { PLUGIN_PROCESS_TUNING } from './memory.ts';
 import type { FromPluginProcess, ToPluginProcess } from './protocol.ts';
 
-/** The process that loads the built-in modules also runs their fence agents, but never a resource agent. */
+/** The process that loads and runs the built-in fence agents. It never runs a resource agent. */
 export const BUILT_IN_FENCING = 'built-in-fencing';
+/** The process that reports the metadata of the built-in resource agents, and then ends. */
+export const BUILT_IN_METADATA = 'built-in-metadata';
+export const BUILT_IN_LOADERS: readonly string[] = [BUILT_IN_FENCING, BUILT_IN_METADATA];
 /**
  * Clients wait for these processes in a failover, so they get the daemon's CPU priority. Their agents start servers
  * only with `launch`, which resets the priority, and in a session of their own.
  */
-const PRIORITIZED = [BUILT_IN_FENCING, 'ocf:holdfast:address', 'ocf:holdfast:postgres'];
+const PRIORITIZED = [...BUILT_IN_LOADERS, 'ocf:holdfast:address', 'ocf:holdfast:postgres'];
 /** A killed process runs no more code, but does not exit while one of its threads is in uninterruptible sleep. */
 const EXIT_MS_MAX = 2000;
 const STDERR = 2;
@@ -83,8 +86,8 @@ function spawnNode(name: string): { child?: ChildProcess; ended: Promise<string>
   const [program = '', ...args] =
     setpriv === undefined ? node : [setpriv, '--pdeathsig', 'KILL', ...node];
   const notStarted = (cause: unknown): string => `could not be started: ${errorMessage(cause)}`;
-  // Fencing must work when memory is short, and the built-in fence agents start no services.
-  const isProtected = name === BUILT_IN_FENCING;
+  // Fencing must work when memory is short. It needs both loaders, which start no services.
+  const isProtected = BUILT_IN_LOADERS.includes(name);
   try {
     const start = (): ChildProcess =>
       spawn(program, args, {

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** The entry point and composition root of holdfastd, the daemon that runs on each cluster node. */
 import { fail, formatProgramHelp, note, ok, type Result } from '@holdfast/base';
-import { reduceMemoryUse } from '@holdfast/base/idle-collection';
+import { compactHeapWhenIdle, reduceMemoryUse } from '@holdfast/base/idle-collection';
 import { installedVersion } from '@holdfast/base/installation';
 import { isConfinedNode } from '@holdfast/base/confinement';
 import { allowSlowConnections } from '@holdfast/base/connections';
@@ -74,6 +74,7 @@ async function main(): Promise<void> {
     case 'run': {
       allowSlowConnections();
       reduceMemoryUse();
+      compactHeapWhenIdle();
       protectFromOomKiller();
       sharePriorityWith(process.pid);
       const started = await start(invocation.value.options);

@@ -12,7 +12,11 @@ import type {
   StatusTextReply,
   StatusTextRequest,
 } from './scheduler/worker.ts';
-import { collectGarbageWhenIdle, hasHeapGrown } from '@holdfast/base/idle-collection';
+import {
+  collectGarbageWhenIdle,
+  compactHeapWhenIdle,
+  hasHeapGrown,
+} from '@holdfast/base/idle-collection';
 
 /** An `--until-done` move is rechecked shortly after the transition has completed. */
 const LOOK_AGAIN_MS = 500;
@@ -60,5 +64,6 @@ function actionText(action: GraphAction): readonly string[] {
   return action.kind === 'fence' ? [`fence ${action.target}`] : [];
 }
 
+compactHeapWhenIdle();
 // With `DAEMON_THREAD_HEAP_FLAG`, V8 would keep the garbage of a small cluster until it reaches up to 144 MB.
 collectGarbageWhenIdle(undefined, hasHeapGrown);

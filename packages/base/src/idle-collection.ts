@@ -10,16 +10,18 @@ import { runInNewContext } from 'node:vm';
 const MB = 2 ** 20;
 const CHECK_INTERVAL_MS = 10_000;
 const GROWTH_BYTES_MIN = MB;
+/** A larger heap takes longer to collect, so it must have grown more. */
+const GROWTH_SHARE_MIN = 0.12;
 /**
  * A collection pauses the thread for about 2 ms per MB, so larger heaps are left to V8's incremental collector. The
  * daemon's main thread needs about 25 MB for a small cluster.
  */
 const HEAP_BYTES_MAX = 32 * MB;
-/** A thread is idle if it was busy for at most this share of the last interval. */
-const UTILIZATION_MAX = 0.05;
+/** A thread is idle if it was busy for at most this share of the last interval. Monitors take 5% on a slow host. */
+const UTILIZATION_MAX = 0.1;
 const GROWTH_FACTOR_MAX = 1.25;
-/** An idle thread stays below this factor, so only a period of work leads to a compaction. */
-const RESIDENT_FACTOR_MAX = 1.2;
+/** Leaves room for the garbage between two ordinary collections. */
+const RESIDENT_FACTOR_MAX = 1.25;
 
 type ThreadSample = {
   /** The size of the old generation. */
@@ -48,7 +50,9 @@ function isPauseHarmless({ bytes, utilization }: ThreadSample): boolean {
 }
 
 export function isCollectionDue(sample: HeapSample): boolean {
-  return sample.bytes - sample.lowestBytes >= GROWTH_BYTES_MIN && isPauseHarmless(sample);
+  const { bytes, lowestBytes } = sample;
+  const growthMin = Math.max(GROWTH_BYTES_MIN, GROWTH_SHARE_MIN * lowestBytes);
+  return bytes - lowestBytes >= growthMin && isPauseHarmless(sample);
 }
 
 export function isCompactionDue(sample: ResidentHeapSample): boolean {

@@ -8,7 +8,9 @@ const MB = 2 ** 20;
 void t.test('only a small heap that has grown is collected, and only in an idle thread', (t) => {
   const due = { bytes: 7 * MB, lowestBytes: 6 * MB, utilization: 0.01 };
   t.ok(isCollectionDue(due));
-  t.ok(isCollectionDue({ ...due, bytes: 28 * MB }), "the daemon's main thread");
+  const main = { bytes: 28 * MB, lowestBytes: 24 * MB, utilization: 0.07 };
+  t.ok(isCollectionDue(main), "the daemon's main thread on a slow host");
+  t.notOk(isCollectionDue({ ...main, bytes: 26 * MB }), 'little growth for its size');
   t.notOk(isCollectionDue({ ...due, bytes: 6.5 * MB }), 'little growth');
   t.notOk(isCollectionDue({ ...due, bytes: 100 * MB }), 'the pause would be long');
   t.notOk(isCollectionDue({ ...due, utilization: 0.5 }), 'the thread is busy');

@@ -53,7 +53,7 @@ void t.test('a call that exceeds the time limit is aborted', async (t) => {
   t.match(step, { done: true, value: { code: CRM_EXIT.timeout, stderr: /^aborted/ } });
 });
 
-void t.test('calls with an expression, a patch or a CIB file run in the thread', (t) => {
+void t.test('calls with an expression, a long patch or a CIB file run in the thread', (t) => {
   const isLong = (line: string, environment = {}): boolean => {
     const [program = '', ...words] = line.split(' ');
     return planToolCall({ ...CALL, program, words, environment }).isLong;
@@ -63,6 +63,9 @@ void t.test('calls with an expression, a patch or a CIB file run in the thread',
     'cibadmin -Q --no-children -A //a[//b]',
     'cibadmin --delete --no-children -A //a',
     'cibadmin --patch -p',
+    'cibadmin --patch -X -',
+    'cibadmin --patch -X <diff/> -x large.xml',
+    `cibadmin --patch -X <diff>${'<change/>'.repeat(500)}</diff>`,
     'crm_diff',
     'crm_attribute -P a',
   ])
@@ -71,6 +74,8 @@ void t.test('calls with an expression, a patch or a CIB file run in the thread',
   for (const line of [
     'cibadmin -Ql',
     'cibadmin -Q --no-children -A //node_state',
+    'cibadmin -Q --no-children -A /cib',
+    'cibadmin --patch -X <diff/>',
     'crm_attribute -n a',
     'crm_mon -1',
   ])

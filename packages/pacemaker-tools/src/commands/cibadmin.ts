@@ -81,16 +81,27 @@ function isChange(command: Command): command is Change {
   return CHANGES.some((each) => each === command);
 }
 
-/** Monitors list the node states in this way. It takes one pass over the CIB, so it need not keep a thread alive. */
+/** Agents read the node states and the version in this way. It takes at most one pass over the CIB. */
 function listsByName(options: Options): boolean {
   const isQuery = options.last(...CHANGES, ...OTHERS) === 'query';
-  return isQuery && options.has('bare') && /^\/\/\w+$/.test(options.text('xpath') ?? '');
+  return isQuery && options.has('bare') && /^\/\/?\w+$/.test(options.text('xpath') ?? '');
+}
+
+/** A patch of this length has at most about 100 changes, and its paths are not XPath expressions. */
+const SHORT_PATCH_LENGTH_MAX = 4096;
+
+/** A promotion changes its data record in this way, and must not wait for the start of a thread. */
+function hasShortInput(options: Options): boolean {
+  const text = options.last('text', 'file', 'pipe') === 'text' ? options.text('text') : undefined;
+  return text !== undefined && text !== '-' && text.length <= SHORT_PATCH_LENGTH_MAX;
 }
 
 export const cibadmin = defineTool({
   summary: "query and change the cluster's configuration in XML",
   options: OPTIONS,
-  isLong: (options) => options.has('patch') || (options.has('xpath') && !listsByName(options)),
+  isLong: (options) =>
+    (options.has('patch') && !hasShortInput(options)) ||
+    (options.has('xpath') && !listsByName(options)),
   timeLimit: (options) => options.text('timeout'),
   *run(call, options) {
     const [word] = options.words;

@@ -39,13 +39,15 @@ export type ToolOptions<Name extends string = string> = {
 type Reading = { readonly given: GivenOption[]; readonly words: string[] };
 type Known = ReadonlyMap<string, readonly [name: string, option: ToolOption]>;
 
+const knownSpellings = new WeakMap<OptionTable, Known>();
+
 /** Parses `argv`. Error messages match the text that the original tools print after the command name. */
 export function readOptions<Table extends OptionTable>(
   argv: readonly string[],
   table: Table,
   hasOptionsFirst = false,
 ): Result<ToolOptions<keyof Table & string>, string> {
-  const known = spellings(table);
+  const known = knownSpellings.getOrInsertComputed(table, spellings);
   const reading: Reading = { given: [], words: [] };
   const rest = [...argv];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {

@@ -107,11 +107,15 @@ function findTool(program: string): Tool | undefined {
   return Object.hasOwn(TOOLS, program) ? TOOLS[program as keyof typeof TOOLS] : undefined;
 }
 
-function optionsOf(
-  { words }: ToolCall,
-  { options, hasOptionsFirst }: Tool,
-): Result<ToolOptions, string> {
+/** Agents call a tool several times a second, and its table costs more to build than its arguments to parse. */
+const optionTables = new WeakMap<Tool, OptionTable>();
+
+function optionsOf({ words }: ToolCall, tool: Tool): Result<ToolOptions, string> {
+  const table = optionTables.getOrInsertComputed(tool, optionTableOf);
+  return readOptions(words, table, tool.hasOptionsFirst);
+}
+
+function optionTableOf({ options }: Tool): OptionTable {
   const common = Object.entries(COMMON_OPTIONS).filter(([name]) => !Object.hasOwn(options, name));
-  const table: OptionTable = { ...options, ...Object.fromEntries(common) };
-  return readOptions(words, table, hasOptionsFirst);
+  return { ...options, ...Object.fromEntries(common) };
 }

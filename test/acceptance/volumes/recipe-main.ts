@@ -45,7 +45,10 @@ async function keepsFilesystem(hosts: SystemdHosts): Promise<void> {
   const { code, out } = await one.run(`${SETUP_TILL} --data hatwo --service /usr/bin/false 2>&1`);
   log(out);
   assert.equal(code, 1);
-  assert.match(out, /resize2fs[^]*both copies are up to date[^]*shop-service_start_0 failed/);
+  assert.match(
+    out,
+    /SHRINK the filesystem[^]*both copies are up to date[^]*shop-service_start_0 failed/,
+  );
   log(await two.must('crm setup service --undo --yes'));
   assert.doesNotMatch(await one.must('crm configure show; ls /etc/drbd.d'), /shop/);
   for (const host of hosts.all) {

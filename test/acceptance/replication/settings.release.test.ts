@@ -29,8 +29,8 @@ void t.test('a running volume of 0.5.0 gets the new settings', options, async (t
     (await hosts.each((host) => host.must(DISCONNECTIONS))).join('');
   const interrupt = async (): Promise<void> => {
     for (const pauseMs of PAUSES_MS) {
-      await standby.cut();
-      await sleep(INTERRUPTION_MS);
+      // Both commands take effect with the same delay, which must not lengthen the interruption.
+      await Promise.all([standby.cut(), sleep(INTERRUPTION_MS)]);
       await standby.mend();
       await sleep(INTERRUPTION_MS + pauseMs);
     }

@@ -22,7 +22,7 @@ type Source = {
   readonly target?: number;
 };
 
-/** A figure that is checked against its target, and has no published result. */
+/** A figure that is checked only against its target. */
 type Target = { readonly target: number };
 
 const RING_P99 = { row: '99th percentile of latency, the worse of sender and receiver' };
@@ -40,7 +40,11 @@ export const RECORDED_ROWS = {
     writers: { row: 'time per change with 16 writers' },
     load: { row: '`crm configure load` with 500 resources' },
   },
-  commands: { status: { target: 0.2 }, health: { target: 1 }, reloads: { target: 1 } },
+  commands: {
+    status: { target: 0.2 },
+    health: { target: 1 },
+    reloads: { row: 'calls of `daemon-reload` to start 47 units' },
+  },
   failover: {
     verified: { row: 'outlet off, after a fencing drill' },
     'short-timers': { row: 'the same with `token: 1000` and no delay' },

@@ -47,7 +47,8 @@ export function readOptions<Table extends OptionTable>(
   table: Table,
   hasOptionsFirst = false,
 ): Result<ToolOptions<keyof Table & string>, string> {
-  const known = knownSpellings.getOrInsertComputed(table, spellings);
+  const known = knownSpellings.get(table) ?? spellings(table);
+  knownSpellings.set(table, known);
   const reading: Reading = { given: [], words: [] };
   const rest = [...argv];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {

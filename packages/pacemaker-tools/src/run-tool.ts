@@ -111,7 +111,8 @@ function findTool(program: string): Tool | undefined {
 const optionTables = new WeakMap<Tool, OptionTable>();
 
 function optionsOf({ words }: ToolCall, tool: Tool): Result<ToolOptions, string> {
-  const table = optionTables.getOrInsertComputed(tool, optionTableOf);
+  const table = optionTables.get(tool) ?? optionTableOf(tool);
+  optionTables.set(tool, table);
   return readOptions(words, table, tool.hasOptionsFirst);
 }
 

@@ -113,6 +113,7 @@ export const RELEASE_STEPS = [
   onKernels(`volume ${rows(26, 27)}`),
   onKernels(`setup-service ${rows(1, 2)}`),
   onKernels(`setup-etcd ${rows(1)}`),
+  onKernels('setup-rebuild'),
   onKernels('setup-vm'),
 ];
 
@@ -173,7 +174,6 @@ export const EXTENDED_STEPS = [
   },
   program(5, 'accept -- setup-service', needs.kernels),
   program(10, 'accept -- setup-etcd', needs.kernels),
-  program(20, 'accept -- setup-rebuild', needs.kernels),
   program(15, 'accept -- migration', needs.kernels),
   program(8, 'accept -- drbd-guide', needs.kernels),
   program(5, 'accept -- vm', needs.kernels),

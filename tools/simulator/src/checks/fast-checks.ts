@@ -9,6 +9,8 @@ import { REVIEW_GAP_MS, Stopwatch } from './stopwatch.ts';
 
 /** Time for a review, for a confirmed attempt, and for the 3 s in which an instance counts as `returned`. */
 const FOLLOW_MS = 5000;
+/** The value that a node must publish, by the true result. */
+const EXPECTED = { passed: 'passing', failed: 'failing' };
 
 export function watchFastChecks(world: World): void {
   watchConfirmation(world);
@@ -17,6 +19,11 @@ export function watchFastChecks(world: World): void {
   let hasFalseAlarm = false;
   world.on('false-alarm', () => (hasFalseAlarm = true));
   world.on('fast-check-changed', ({ node, name, value }) => decided.set(`${node} ${name}`, value));
+  // An attempt also shows the true state, which a short fault changes between two reviews.
+  world.on('fast-check-answered', ({ node, resource, answer }) => {
+    for (const real of Object.keys(EXPECTED))
+      if (answer.result !== real) stopwatch.heldMs(`${node} ${resource} ${real}`, false);
+  });
   world.on('checks-due', ({ node, situation: { cluster, self, services } }) => {
     for (const { clone } of hotStandbys(cluster)) {
       const service = services.findLast(({ resource }) => topAncestorOf(resource) === clone);
@@ -28,10 +35,9 @@ export function watchFastChecks(world: World): void {
       const result = trueResult(world, world.host(node), service.resource.xmlId);
       // After a false alarm, an attempt may hang for as long as one of the ordinary check.
       const limitMs = FOLLOW_MS + (hasFalseAlarm ? 2 * service.timeoutMs : 0);
-      const expected = { passed: 'passing', failed: 'failing' };
-      for (const [real, wanted] of Object.entries(expected)) {
+      for (const [real, wanted] of Object.entries(EXPECTED)) {
         const isWrong = isChecked && result === real && ![wanted, 'suspended'].includes(value);
-        if (stopwatch.heldMs(`${key} ${real}`, isWrong) > limitMs)
+        if (stopwatch.heldMs(`${node} ${service.resource.xmlId} ${real}`, isWrong) > limitMs)
           world.report('wrong-fast-check', `${node} publishes ${value} instead of ${wanted}`);
       }
     }

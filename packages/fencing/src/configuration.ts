@@ -117,7 +117,10 @@ function primitivesIn(resources: readonly Resource[], parents: readonly Resource
   });
 }
 
-function readLevel(configuration: Configuration, level: FencingLevel): readonly FenceLevel[] {
+export function readLevel(
+  configuration: Configuration,
+  level: FencingLevel,
+): readonly FenceLevel[] {
   const { index, devices } = level;
   return targetsOf(configuration, level).map((target) => ({ target, index, devices }));
 }

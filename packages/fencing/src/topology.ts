@@ -1,6 +1,6 @@
 /** Determines which devices fence a target, in which order, and the maximum time that this may take. */
 import { milliseconds, type Milliseconds, type NodeName } from '@holdfast/base';
-import { fenceLevelsFor } from './configuration.ts';
+import { fenceLevelsFor, withAllDevicesEnabled } from './configuration.ts';
 import { delayBounds } from './delays.ts';
 import { fenceAgentDelayMs, fenceDeviceTimeoutMs } from './device.ts';
 import { outletTimesOf } from './discharge.ts';
@@ -70,12 +70,14 @@ function configured(config: FencingConfig, target: NodeName): readonly DeviceLev
     return impliedFenceLevels(config, target).filter((level) =>
       level.every((device) => config.devices.includes(device)),
     );
+  const all = withAllDevicesEnabled(config).devices;
   return own.flatMap(({ devices }) => {
-    const known = devices.flatMap((id) => config.devices.find((device) => device.id === id) ?? []);
+    const known = devices.flatMap((id) => all.find((device) => device.id === id) ?? []);
     const usable = known.filter((device) => otherOwnerOf(config, device, target) === undefined);
     const isComplete =
       known.length === devices.length && !known.some((each) => isUnclaimed(config, each, target));
-    return usable.length > 0 && isComplete ? [usable] : [];
+    const isEnabled = usable.every((device) => config.devices.includes(device));
+    return usable.length > 0 && isComplete && isEnabled ? [usable] : [];
   });
 }
 

@@ -77,6 +77,31 @@ void t.test("another node's outlet is skipped if one of that node's levels has i
   t.end();
 });
 
+void t.test('a stopped device blocks only the levels that would use it', (t) => {
+  const primitive = (node: string, role: string) =>
+    `<primitive id="bmc-${node}" class="stonith" type="fence_ipmilan">
+      <instance_attributes id="p${node}"><nvpair id="h${node}" name="pcmk_host_list" value="${node}"/></instance_attributes>
+      <meta_attributes id="m${node}"><nvpair id="r${node}" name="target-role" value="${role}"/></meta_attributes>
+    </primitive>`;
+  const { configuration } = readConfiguration(
+    cibWith(`<nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes>
+      <resources>${primitive('a', 'Started')}${primitive('b', 'Stopped')}</resources>
+      <fencing-topology>
+        <fencing-level id="of-a" index="1" target="a" devices="bmc-a,bmc-b"/>
+        <fencing-level id="of-b" index="1" target="b" devices="bmc-a,bmc-b"/>
+      </fencing-topology>`),
+  );
+  const fencer = readFencingConfig(configuration);
+  t.strictSame(plan(fencer, {}), ['bmc-a']);
+  t.strictSame(plan(fencer, { target: nodeName('b') }), []);
+  const faults = checkFencingLevels(configuration, everyFenceDevice(configuration));
+  t.strictSame(
+    faults.map(({ element, what }) => `${element}: ${what}`),
+    ['of-b: the level is skipped because the target-role of bmc-b is Stopped'],
+  );
+  t.end();
+});
+
 void t.test('the BMC of a node without levels is not used for another node', (t) => {
   const { configuration } = readConfiguration(
     cibWith(`<nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes>

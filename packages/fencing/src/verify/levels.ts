@@ -1,15 +1,20 @@
 /** Finds fencing levels that will not work as intended. */
 import { type CibFault, type Configuration, type FencingLevel } from '@holdfast/cib';
-import { type ConfiguredFenceDevice, fenceLevelsFor } from '../configuration.ts';
-import type { FencingConfig } from '../fencer-types.ts';
+import {
+  type ConfiguredFenceDevice,
+  fenceLevelsFor,
+  readFencingConfig,
+  readLevel,
+} from '../configuration.ts';
+import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
 import { levelProvesOff, proofKindOf } from '../proof.ts';
 import { fencePlanFor, isUnclaimed, otherOwnerOf } from '../topology.ts';
 
 export function checkFencingLevels(
-  { fencingLevels }: Configuration,
+  configuration: Configuration,
   devices: readonly ConfiguredFenceDevice[],
 ): readonly CibFault[] {
-  return fencingLevels.flatMap((level) => checkLevel(level, devices));
+  return configuration.fencingLevels.flatMap((level) => checkLevel(level, devices, configuration));
 }
 
 /** Reports the levels that other nodes' devices make unusable. A `target-pattern` may well list those of all. */
@@ -27,14 +32,31 @@ export function checkLevelOwners(fencer: FencingConfig): readonly CibFault[] {
   });
 }
 
+/** Returns true if the device belongs to another node for each target of the level, so that it is never used. */
+function isLeftOut(
+  configuration: Configuration,
+  level: FencingLevel,
+  device: FenceDevice,
+): boolean {
+  const fencer = readFencingConfig(configuration);
+  const targets = readLevel(configuration, level).map(({ target }) => target);
+  return (
+    targets.length > 0 && targets.every((each) => otherOwnerOf(fencer, device, each) !== undefined)
+  );
+}
+
 function checkLevel(
-  { id, devices: ids }: FencingLevel,
+  configured: FencingLevel,
   devices: readonly ConfiguredFenceDevice[],
+  configuration: Configuration,
 ): readonly CibFault[] {
+  const { id, devices: ids } = configured;
   const fault = { element: id, attribute: 'devices', value: ids.join(',') } as const;
   const used = ids.flatMap((each) => devices.find(({ device }) => device.id === each) ?? []);
   if (used.length < ids.length || used.length === 0) return [];
-  const stopped = used.find(({ isDisabled }) => isDisabled);
+  const stopped = used.find(
+    ({ device, isDisabled }) => isDisabled && !isLeftOut(configuration, configured, device),
+  );
   if (stopped !== undefined) {
     const what = `the level is skipped because the target-role of ${stopped.device.id} is Stopped`;
     return [{ ...fault, severity: 'warning', what }];

@@ -53,15 +53,21 @@ export function watchBlindSbd(world: World, cluster: ClusterDesign): void {
   // A BMC that does not answer its status query fails its level without an order.
   world.on('note', ({ node, note }) => {
     const { daemon } = world.host(node);
-    if (daemon !== undefined && note.event === 'fence-level') informed.add(daemon);
+    if (daemon === undefined) return;
+    // An operation keeps the levels with which it began, even if the BMC is enabled during its delay.
+    const lacksBmc = note.event === 'fence-started' && isBmcStopped(daemon, note.fields?.node);
+    if (note.event === 'fence-level' || lacksBmc) informed.add(daemon);
   });
   world.on('fence-ordered', ({ node, run: { device, target } }) => {
     const { daemon } = world.host(node);
     if (daemon === undefined || target === node || informed.has(daemon)) return;
     informed.add(daemon);
-    const { disabledDevices = [] } = daemon.node.fencer.config;
-    const isBmcStopped = disabledDevices.some(({ id }) => id === `bmc-${target}`);
-    if (device === 'sbd' && !isBmcStopped)
+    if (device === 'sbd' && !isBmcStopped(daemon, target))
       world.report('blind-sbd', `${node} has never seen ${target}, but tries SBD before the BMC`);
   });
+}
+
+function isBmcStopped({ node }: Daemon, target = ''): boolean {
+  const { disabledDevices = [] } = node.fencer.config;
+  return disabledDevices.some(({ id }) => id === `bmc-${target}`);
 }

@@ -5,7 +5,6 @@
 import { type FenceDevice, fencePlanFor, type FencingConfig } from '@holdfast/fencing';
 import type { NodeMachine } from '@holdfast/node';
 import type { Host, World } from '@holdfast/world';
-import { hasFenceForm } from '../../cluster/fence-forms.ts';
 import { fencingLevels } from '../../cluster/fencing.ts';
 import type { ClusterDesign } from '../../scenario/scenario.ts';
 
@@ -24,10 +23,7 @@ function mistakeIn(
     if (partial !== undefined)
       return `would leave a supply of ${name} on with ${partial.join(' ')}`;
     const isEnabled = ids.every((id) => config.devices.some((device) => device.id === id));
-    // A level that also names a peer's device is unusable while that device is disabled.
-    const mayBeBlocked =
-      hasFenceForm(cluster, 'levels-with-peers') && config.disabledDevices !== undefined;
-    if (ids.length > 0 && isEnabled && !mayBeBlocked && using.length === 0)
+    if (ids.length > 0 && isEnabled && using.length === 0)
       return `would not use ${ids.join(' and ')} against ${name}`;
   }
   return undefined;

@@ -9,7 +9,7 @@ export type { CauseStatement } from './explain/statement.ts';
 export { explainLines, explainText } from './explain/text.ts';
 export { finishedManualMoves, hasMovesUntilDone, unfulfilledMoves } from './finished-moves.ts';
 export { recheckAt as scheduleRecheckAt } from './output/recheck.ts';
-export { schedule, type Schedule } from './schedule.ts';
+export { schedule, type Schedule, type ScheduleInput } from './schedule.ts';
 export { scheduleTimeOf, simulate } from './simulate.ts';
 export {
   describeWhatIfSimulationFault,

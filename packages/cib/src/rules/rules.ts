@@ -1,7 +1,7 @@
 /** Evaluates rules with attribute, date, operation and resource expressions (A1.11). */
 import { type EpochMs, epochMs } from '@holdfast/base';
 import { parseDurationLeniently } from '../model/literals.ts';
-import type { Rule, RuleExpression } from '../model/model.ts';
+import type { Configuration, Rule, RuleExpression } from '../model/model.ts';
 import { type RuleDateContext, ruleDateHolds, nextRuleDateChange } from './dates.ts';
 
 /** The input for evaluating a rule. If a field is absent, expressions that need it do not match. */
@@ -39,6 +39,15 @@ export function nextRuleChange(rule: Rule, context: RuleContext): EpochMs | unde
     })
     .filter((moment) => moment !== undefined);
   return moments.length === 0 ? undefined : epochMs(Math.min(...moments) * 1000);
+}
+
+/** Returns true if any rule of the configuration has a date expression. */
+export function hasDateRules(configuration: Configuration): boolean {
+  const parts: object[] = [configuration];
+  for (const part of parts)
+    for (const value of Object.values(part) as unknown[])
+      if (typeof value === 'object' && value !== null) parts.push(value);
+  return parts.some((part) => 'kind' in part && part.kind === 'date');
 }
 
 type DateExpression = RuleExpression & { kind: 'date' };

@@ -13,11 +13,15 @@ export type ClusterFacts = CrmStatus &
     readonly ledger: () => Ledger | undefined;
   };
 
-export function clusterFacts(status: CrmStatus, details: ProblemDetails): ClusterFacts {
+export function clusterFacts(
+  status: CrmStatus,
+  details: ProblemDetails,
+  run = schedule,
+): ClusterFacts {
   const { found, now } = status;
   let decision: Schedule | undefined;
   const decide = (): Schedule =>
-    (decision ??= schedule({ cib: found.cib, now: epochMs(now.getTime()), explain: true }));
+    (decision ??= run({ cib: found.cib, now: epochMs(now.getTime()), explain: true }));
   return { ...status, ...details, ledger: () => decide().ledger };
 }
 

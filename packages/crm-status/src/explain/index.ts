@@ -19,4 +19,4 @@ export { explainDownLink, interfaceFault } from './links.ts';
 export { statusProblems } from './problems.ts';
 export { explainNoQuorum, explainQuorum } from './quorum.ts';
 export { explainStop, findBlockedStops, findFailedStops, isStopOf } from './stop.ts';
-export { explainedStatusText } from './status-text.ts';
+export { explainedStatusText, type StatusToExplain } from './status-text.ts';

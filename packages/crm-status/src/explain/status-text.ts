@@ -2,6 +2,7 @@
 import { epochMs } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type { ServiceOverview } from '@holdfast/ipc';
+import type { schedule } from '@holdfast/scheduler';
 import { readClusterStatus, withFrozenResources } from '@holdfast/status';
 import type { ProblemDetails } from '../problem-detection.ts';
 import { crmStatusText, type StatusWithFindings } from '../status-text.ts';
@@ -9,14 +10,19 @@ import type { CrmStatusView } from '../status-view.ts';
 import { clusterFacts } from './facts.ts';
 import { statusProblems } from './problems.ts';
 
+export type StatusToExplain = {
+  readonly status: Omit<StatusWithFindings, 'found'> & { readonly cib: Cib };
+  readonly details: ProblemDetails;
+  readonly view: CrmStatusView;
+  readonly services: ServiceOverview | undefined;
+};
+
 export function explainedStatusText(
-  { cib, ...given }: Omit<StatusWithFindings, 'found'> & { readonly cib: Cib },
-  details: ProblemDetails,
-  view: CrmStatusView,
-  services: ServiceOverview | undefined,
+  { status: { cib, ...given }, details, view, services }: StatusToExplain,
+  run: typeof schedule,
 ): string {
   const found = withFrozenResources(readClusterStatus(cib, epochMs(given.now.getTime())));
   const status = { ...given, found };
-  const problems = statusProblems(clusterFacts(status, details), status.findings);
+  const problems = statusProblems(clusterFacts(status, details, run), status.findings);
   return crmStatusText({ ...status, problems }, view, services);
 }

@@ -5,7 +5,7 @@
  */
 import { attributeChangeFor } from '@holdfast/attributes';
 import type { Cib, XmlElement } from '@holdfast/cib';
-import { explainedStatusText } from '@holdfast/crm-status/explain';
+import { explainedStatusText, type StatusToExplain } from '@holdfast/crm-status/explain';
 import type { MethodName, RpcFault } from '@holdfast/ipc';
 import { forecastDeparture, forecastFailover, forecastIncidents } from '@holdfast/readiness';
 import { type ApiAccess, apiAccessRefusal, visibleApiCib } from './access/access.ts';
@@ -17,6 +17,9 @@ import {
 } from './access/attribute-access.ts';
 import { composeCib, type CibReading, toolCibFor } from './configuration/cib-document.ts';
 import { ticketChangeRefusal } from './access/ticket-access.ts';
+import { reusingSchedule } from '../tools/status-schedule.ts';
+
+const statusSchedule = reusingSchedule();
 
 const CHECKS = {
   accessRefusal: (
@@ -37,7 +40,8 @@ const CHECKS = {
   forecastDeparture,
   forecastFailover,
   forecastIncidents,
-  explainedStatusText,
+  explainedStatusText: (input: StatusToExplain): string =>
+    explainedStatusText(input, statusSchedule),
 };
 
 type Checks = typeof CHECKS;

@@ -84,7 +84,12 @@ async function answerView(call: StatusCall, view: CrmStatusView): Promise<ToolSo
   // Explaining problems requires scheduler runs, which must not block the daemon's main thread.
   const details = await readProblemDetails(call, status.cluster);
   return printed(
-    await call.check('explainedStatusText', { ...status, cib }, details, view, services.value),
+    await call.check('explainedStatusText', {
+      status: { ...status, cib },
+      details,
+      view,
+      services: services.value,
+    }),
   );
 }
 

@@ -2,7 +2,6 @@
 import { milliseconds, nodeName, redactSecrets, SECRET_IN_FILE } from '@holdfast/base';
 import type { SetupQuestion } from '@holdfast/bootstrap';
 import type { CrmShell } from '../shell.ts';
-import { runLocalFenceAgent } from '../../host/local-agents.ts';
 
 const LIST_MS_MAX = 20_000;
 
@@ -32,6 +31,7 @@ export async function printOutlets(
   const { agent, parameters } = outletsOf;
   if (Object.values(parameters).includes(SECRET_IN_FILE)) return;
   shell.io.err(`Outlets of ${parameters['ip'] ?? ''}:\n`);
+  const { runLocalFenceAgent } = await import('../../host/local-agents.ts');
   const { code, output, timedOut } = await runLocalFenceAgent(shell.options.root, {
     device: agent,
     agent,

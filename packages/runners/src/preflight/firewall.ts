@@ -62,7 +62,8 @@ export class FirewallTests {
           verdicts.set(key, verdict);
     const keys = targets.map(keyOf);
     const current = new Map([...verdicts].filter(([key]) => keys.includes(key)));
-    this.#last.set(op.resource, current);
+    if (current.size === 0) this.#last.delete(op.resource);
+    else this.#last.set(op.resource, current);
     report(inspection, targets, current);
   }
 

@@ -5,7 +5,7 @@
  * unmount it would obstruct, or a network filesystem that has not just responded to a child process.
  */
 import type { Stats } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { isBelow, isRemoteType } from '@holdfast/base';
 import type { RoundReads } from './round-reads.ts';
 
@@ -76,9 +76,12 @@ export class HostPaths {
   async trace(path: string, depth = 0): Promise<{ state: PathState; links: readonly Link[] }> {
     const links: Link[] = [];
     let state = await this.#enter('/', undefined, depth);
-    for (const name of path.split('/').filter((each) => each !== '' && each !== '.')) {
-      const next = join(state.path, name);
-      state = await this.#step(state, name, next, depth);
+    for (const name of path.split('/')) {
+      if (name === '' || name === '.') continue;
+      const next = childPath(state.path, name);
+      const step = this.#step(state, name, next, depth);
+      // Most components are known, and awaiting each of them would cost more than the lookups.
+      state = step instanceof Promise ? await step : step;
       links.push(...(this.#links.get(next) ?? []));
     }
     return { state, links };
@@ -107,11 +110,19 @@ export class HostPaths {
     return name === '..' ? (state.parent ?? state) : this.#enter(next, state, depth);
   }
 
-  async #enter(path: string, parent: FoundPath | undefined, links: number): Promise<PathState> {
+  #enter(
+    path: string,
+    parent: FoundPath | undefined,
+    links: number,
+  ): Promise<PathState> | PathState {
     this.#drivers.signal.throwIfAborted();
-    const state = this.#states.get(path) ?? (await this.#read(path, parent, links));
-    this.#states.set(path, state);
-    return state;
+    return (
+      this.#states.get(path) ??
+      this.#read(path, parent, links).then((state) => {
+        this.#states.set(path, state);
+        return state;
+      })
+    );
   }
 
   async #read(path: string, parent: FoundPath | undefined, links: number): Promise<PathState> {
@@ -153,4 +164,10 @@ export class HostPaths {
           hasFailed: true,
         };
   }
+}
+
+/** Like `join`, but does not normalize `directory` again. */
+function childPath(directory: string, name: string): string {
+  if (name === '..') return dirname(directory);
+  return directory === '/' ? `/${name}` : `${directory}/${name}`;
 }

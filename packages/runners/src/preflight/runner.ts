@@ -161,9 +161,10 @@ export class PreflightRunner {
   /** Returns the facts for the other nodes. */
   async #learn(inspection: Inspection, instance: Instance | undefined): Promise<readonly string[]> {
     const { op, resources, isActive } = inspection.request;
-    for (const id of this.#instances.keys())
-      if (!resources.some((each) => each.isActive && each.op.resource === id))
-        this.#instances.delete(id);
+    const active = new Set<string>(
+      resources.filter((each) => each.isActive).map(({ op }) => op.resource),
+    );
+    for (const id of this.#instances.keys()) if (!active.has(id)) this.#instances.delete(id);
     if (instance === undefined) return isActive ? [...inspection.confirmed] : [];
     this.#instances.set(op.resource, instance);
     const facts = await describeInstance(inspection, instance);

@@ -11,6 +11,7 @@ import { dirname, join } from 'node:path';
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import { flushDirectory, replaceFile } from '@holdfast/base/replace-file';
 import { listVisibleNames, readTextIfPresent, statIfPresent } from '../../metadata/files.ts';
+import { isSettled, statsVersion } from '../../preflight/file-versions.ts';
 
 /** An empty `ConditionPathExists=` in a later drop-in would remove the guard. packaging/common/remove-guards has this name too. */
 export const GUARD_DROP_IN = 'zzz-guard-holdfast.conf';
@@ -41,6 +42,8 @@ function permitName(unit: string): string {
 
 export class UnitGuardFiles {
   readonly #root: string;
+  /** The guards that `list` has last found, unless they had just changed, and whether their text has been compared. */
+  #listed = new Map<string, { readonly version: string; isIntact: boolean }>();
 
   constructor(root: string) {
     this.#root = root;
@@ -49,17 +52,28 @@ export class UnitGuardFiles {
   /** Returns the units that have a guard from this or an earlier daemon. */
   async list(): Promise<readonly string[]> {
     const guarded: string[] = [];
+    const earlier = this.#listed;
+    this.#listed = new Map();
     for (const name of await listVisibleNames(join(this.#root, UNITS))) {
       const unit = name.slice(0, -'.d'.length);
-      if (name.endsWith('.d') && (await statIfPresent(this.#guard(unit)))) guarded.push(unit);
+      const stats = name.endsWith('.d') ? await statIfPresent(this.#guard(unit)) : undefined;
+      if (stats === undefined) continue;
+      guarded.push(unit);
+      const [known, version] = [earlier.get(unit), statsVersion(stats)];
+      if (known?.version === version) this.#listed.set(unit, known);
+      else if (isSettled(stats)) this.#listed.set(unit, { version, isIntact: false });
     }
     return guarded;
   }
 
-  /** Returns whether systemd has to reload the guard. */
+  /** Returns whether systemd has to reload the guard. A guard that `list` has found unchanged is not read again. */
   async write(unit: string): Promise<Result<boolean, string>> {
     const path = this.#guard(unit);
-    if ((await readTextIfPresent(path)) === guardText(unit)) return ok(false);
+    const listed = this.#listed.get(unit);
+    if (listed?.isIntact === true || (await readTextIfPresent(path)) === guardText(unit)) {
+      if (listed !== undefined) listed.isIntact = true;
+      return ok(false);
+    }
     if (await statIfPresent(join(this.#root, 'run', WITHDRAWN))) return ok(false);
     try {
       await mkdir(dirname(path), { recursive: true, mode: 0o755 });
@@ -74,6 +88,7 @@ export class UnitGuardFiles {
   /** Returns true if the guard was removed. */
   async remove(unit: string): Promise<boolean> {
     const path = this.#guard(unit);
+    this.#listed.delete(unit);
     try {
       await rm(path);
     } catch {

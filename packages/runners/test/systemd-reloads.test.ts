@@ -94,3 +94,24 @@ void t.test('a long start delays only one reload after its own', async (t) => {
   }
   t.strictSame(begunAt, [0, 3000, 5000]);
 });
+
+void t.test('of two groups of starts that are out of step, only one waits', async (t) => {
+  const { changes, begunAt, ask } = slowHost(t);
+  await ask(2000);
+  for (const at of [2000, 5000, 8000, 11_000]) {
+    changes.splice(0, 4, at, at, at, at);
+    await ask(0);
+    await ask(3000);
+  }
+  t.strictSame(begunAt, [0, 3000, 5000, 9000, 11_000]);
+});
+
+void t.test('the others still wait for a single start that has waited in vain', async (t) => {
+  const { changes, begunAt, ask } = slowHost(t);
+  await ask(2000);
+  changes.push(2000, 2000, 2000);
+  await ask(3000);
+  await ask(0);
+  await ask(3000);
+  t.strictSame(begunAt, [0, 3000, 6000]);
+});

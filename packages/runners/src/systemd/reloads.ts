@@ -26,6 +26,11 @@ export class SystemdReloads {
   /** When the last two reloads began. */
   #begunAt = { earlier: -Infinity, last: -Infinity };
   #tookMs = 0;
+  /**
+   * The operations of the last reload, if they are at least half of all and have waited for the rest in vain. The rest
+   * does not wait for them in turn, and so catches up. Two groups that wait for each other keep their distance forever.
+   */
+  #ahead = 0;
 
   /**
    * `countChanges` returns the number of starts and stops in progress that are no older than `since`, including those
@@ -84,10 +89,13 @@ export class SystemdReloads {
     let expected = 0;
     this.#onRequest = (): void => {
       expected = Math.max(expected, this.#countChanges(this.#begunAt.earlier));
-      if (this.#requests >= expected) resolve(undefined);
+      if (this.#requests >= expected - this.#ahead) resolve(undefined);
     };
     this.#onRequest();
-    await isDoneWithin(gathered, Math.min(GATHER_MS.most, Math.max(GATHER_MS.least, this.#tookMs)));
+    const waitMs = Math.min(GATHER_MS.most, Math.max(GATHER_MS.least, this.#tookMs));
+    const isComplete = await isDoneWithin(gathered, waitMs);
+    const isHalf = 2 * this.#requests >= this.#countChanges(-Infinity);
+    this.#ahead = !isComplete && isHalf ? this.#requests : 0;
     this.#onRequest = undefined;
   }
 }

@@ -33,3 +33,11 @@ void t.test('UTF-16 without a byte order mark is refused with that cause', (t) =
     t.match(decodeTextFile(bytes), { ok: false, fault: /UTF-16 without a byte order mark/ });
   t.end();
 });
+
+void t.test('a stray NUL byte is reported with its line', (t) => {
+  t.match(decodeTextFile(Buffer.from('one\r\ntwo\nth\0ree\n')), {
+    ok: false,
+    fault: /^line 3: the file contains NUL bytes/,
+  });
+  t.end();
+});

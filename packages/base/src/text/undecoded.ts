@@ -12,9 +12,9 @@ export const NUL_BYTES = {
 
 /** Returns an error if the text contains a NUL, or the character U+FFFD that replaces invalid bytes. */
 export function findUndecodedText(text: string): string | undefined {
-  if (text.includes('\0')) return `the file ${NUL_BYTES.what}; ${NUL_BYTES.fix}`;
-  const at = text.indexOf('\ufffd');
-  if (at < 0) return undefined;
-  const line = text.slice(0, at).split(/\r\n?|\n/).length;
-  return `line ${line} ${INVALID_BYTES.what}; ${INVALID_BYTES.fix}`;
+  const lineOf = (at: number): number => text.slice(0, at).split(/\r\n?|\n/).length;
+  const [nul, invalid] = [text.indexOf('\0'), text.indexOf('\ufffd')];
+  if (nul >= 0) return `line ${lineOf(nul)}: the file ${NUL_BYTES.what}; ${NUL_BYTES.fix}`;
+  if (invalid < 0) return undefined;
+  return `line ${lineOf(invalid)} ${INVALID_BYTES.what}; ${INVALID_BYTES.fix}`;
 }

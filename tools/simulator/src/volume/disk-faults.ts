@@ -66,13 +66,21 @@ export function diskFaults(bench: Bench, volume: Volume): void {
   restoreCopies(bench, volume);
 }
 
-/** Replaces each lost disk, and waits until both copies have every write. */
+/** Replaces each lost disk, and waits until both copies have every write, except for an excused loss. */
 export function restoreCopies(bench: Bench, volume: Volume): void {
   const { replicas } = volume;
   for (const replica of replicas)
     if ((replica.status()?.disk ?? 'Diskless') === 'Diskless') replica.replaceDisk();
+  const missingOn = (replica: Replica): string =>
+    volume.writer
+      .missingOn(replica)
+      .map(({ record }) => record)
+      .join();
+  const hasSurvivingWrites = (replica: Replica): boolean =>
+    volume.isWaived() && missingOn(replica) === missingOn(volume.replicaOn(replica.peer));
   const isInSync = (replica: Replica): boolean =>
-    replica.status()?.peerDisk === 'UpToDate' && isGood(replica, volume);
+    replica.status()?.peerDisk === 'UpToDate' &&
+    (isGood(replica, volume) || hasSurvivingWrites(replica));
   bench.eventually('both copies are complete', () => replicas.every(isInSync), RECOVERY_MS);
 }
 

@@ -130,7 +130,7 @@ export class Volume {
       const missing =
         role === 'Primary' && disk === 'UpToDate' ? this.writer.missingOn(replica) : [];
       const [first] = missing;
-      if (first === undefined || this.#isWaived()) continue;
+      if (first === undefined || this.isWaived()) continue;
       this.#parts.world.report(
         'writes-lost',
         `the primary on ${replica.host.name} lacks ${missing.length} of the acknowledged writes, starting with record ${first.record}, which ${first.node} acknowledged at ${first.at} ms`,
@@ -181,7 +181,7 @@ export class Volume {
     const peer = this.replicaOn(replica.peer);
     const { name, daemon } = replica.host;
     const isAlone = replica.status()?.peerRole === 'Unknown' && daemon !== undefined;
-    if (!isAlone || !peer.seemsCurrent() || this.#isWaived()) return;
+    if (!isAlone || !peer.seemsCurrent() || this.isWaived()) return;
     const allowed = allowedNode(replica, 'original') ?? allowedNode(replica, 'copy');
     if (allowed !== name && this.writer.missingOn(peer).length > 0)
       this.#parts.world.report(
@@ -224,7 +224,7 @@ export class Volume {
         host: own.host,
         own,
         writer: this.writer,
-        isWaived: this.#isWaived.bind(this),
+        isWaived: this.isWaived.bind(this),
       };
       return new Duties(copy, VOLUME_RULES);
     });
@@ -232,7 +232,7 @@ export class Volume {
 
   #checkCommand(own: Replica, words: readonly string[]): void {
     const pair = { own, other: this.replicaOn(own.peer), writer: this.writer };
-    const found = findUnsafeCommand(words, { ...pair, isWaived: this.#isWaived() });
+    const found = findUnsafeCommand(words, { ...pair, isWaived: this.isWaived() });
     if (found !== undefined) this.#parts.world.report(...found);
   }
 
@@ -253,7 +253,7 @@ export class Volume {
   }
 
   /** An override of quorum may discard the constraint of the fence-peer handler, like any other durable change. */
-  #isWaived(): boolean {
+  isWaived(): boolean {
     const { waivers } = this.#parts;
     return waivers.has('one-owner') || waivers.has('one-quorum');
   }
@@ -279,7 +279,7 @@ export class Volume {
   /** If the split brain is not a violation, an operator resolves it by discarding the changes of a secondary. */
   #onSplitBrain(node: string): void {
     const { world, cluster } = this.#parts;
-    if (!this.#isWaived())
+    if (!this.isWaived())
       world.report('split-brain', `DRBD on ${node} refuses to connect to its peer`);
     // With this policy, the agent resolves it.
     if (cluster.properties['resume-policy'] === 'always') return;

@@ -80,6 +80,9 @@ export const KNOWN_DIFFERENCES: Readonly<Record<string, (call: Comparison) => bo
     has(call, '-i') &&
     /^right/i.test(valueOf(call, '--node')) &&
     differsOnlyIn(call, /^.(node|transient_attributes)#1 /),
+  '`crm_attribute --update` with both `--pattern` and `--id`': (call) =>
+    ['-v', '-P', '-i'].every((option) => has(call, option)) &&
+    differsOnlyIn(call, /^.transient_attributes#/),
   '`crm_attribute --utilization --lifetime reboot`': (call) =>
     has(call, '-z') && valueOf(call, '-l').toLowerCase() === 'reboot',
   'an argument of `crm_master` or `crm_standby` that is empty or contains a space': ({

@@ -12,6 +12,8 @@ import type { RingState } from './state.ts';
 
 /** Number of failed attempts after which a node's joins are answered less often. */
 const IN_VAIN_MAX = 3;
+/** The ring operates for at least this long between attempts. Members must agree on a view and feed their watchdogs. */
+const UNHEEDED_MS_MIN = 1500;
 /** Maximum time for which a node's joins are ignored. */
 const UNHEEDED_MS_MAX = 30_000;
 
@@ -32,7 +34,8 @@ function noteInVain(state: RingState, id: NodeId): void {
   const before = state.excluded.get(id);
   const times = (before?.times ?? 0) + 1;
   const factor = times < IN_VAIN_MAX ? 0 : 2 ** Math.min(times - IN_VAIN_MAX, 10);
-  const wait = milliseconds(Math.min(UNHEEDED_MS_MAX, state.config.consensusMs * factor));
+  const backoffMs = Math.max(UNHEEDED_MS_MIN, state.config.consensusMs * factor);
+  const wait = milliseconds(Math.min(UNHEEDED_MS_MAX, backoffMs));
   const lastJoin = state.heard.get(id);
   const hasAnswered = before?.hasAnswered ?? false;
   state.excluded.set(id, { times, until: instantAfter(state.now, wait), lastJoin, hasAnswered });

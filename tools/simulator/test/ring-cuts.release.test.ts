@@ -121,6 +121,23 @@ void t.test('after a one-way or two-way cut between two members, nearly all keep
   t.end();
 });
 
+void t.test(
+  'the first ring without a node that cannot receive lasts long enough to feed a watchdog',
+  (t) => {
+    const w = formed();
+    run(w, 1000);
+    for (const id of others(w, [9])) w.network.cut(id, nodeId(9));
+    const isWorking = () => sizes(w).filter((size) => size === NODES - 1).length === NODES - 1;
+    t.not(timeUntil(w, BACK_MS_MAX, isWorking), undefined, 'the others form a ring');
+    t.equal(
+      timeUntil(w, 1000, () => !isWorking()),
+      undefined,
+      'it operates for a second',
+    );
+    t.end();
+  },
+);
+
 void t.test('a node that cannot send or cannot receive does not block the others', (t) => {
   for (const isMute of [true, false]) {
     const w = formed();

@@ -30,6 +30,9 @@ type Episode = {
   readonly victims: Set<string>;
 };
 
+/** A freeze that has ended this long before a silence still counts as a part of it. */
+const THAW_MS = 3000;
+
 export const NODE_FAILURES: readonly string[] = ['unplug', 'panic', 'crash-daemon', 'freeze'];
 export const HARMLESS_KINDS: readonly string[] = [
   'write',
@@ -72,12 +75,16 @@ export class AvailabilityChecker {
   readonly #world: World;
   readonly #cluster: ClusterDesign;
   #episode: Episode | undefined;
+  #thawedAt = -Infinity;
 
   constructor(world: World, cluster: ClusterDesign) {
     this.#world = world;
     this.#cluster = cluster;
     world.on('powered-off', ({ node }) => {
       this.#onDown(node);
+    });
+    world.on('note', ({ note }) => {
+      if (note.event === 'frozen') this.#thawedAt = world.now();
     });
   }
 
@@ -145,8 +152,15 @@ export class AvailabilityChecker {
     if (NODE_FAILURES.includes(kind)) return costOfNodeFailure(cluster, node, others);
     if (kind !== 'split' && kind !== 'isolate') return undefined;
     const sides = kind === 'split' ? groups : [[node], others];
+    if (isPlainPair(cluster) && this.#hasJustThawed()) return sides;
     episode.survivors = this.#forecastSurvivors(sides);
     return this.#costOfSplit(sides, episode);
+  }
+
+  /** Such a node cannot tell when its peer began to count the delay, so it lets the peer go first. */
+  #hasJustThawed(): boolean {
+    const { tokenMs = 0, consensusMs = 0 } = this.#world.hosts[0]?.daemon?.settings.ring ?? {};
+    return this.#world.now() - this.#thawedAt < 2 * (tokenMs + consensusMs) + THAW_MS;
   }
 
   #forecastSurvivors([side = []]: readonly (readonly string[])[]): readonly string[] {

@@ -60,7 +60,9 @@ class LoanChecker {
     world.on('effect', ({ node, effect }) => {
       if (effect.kind !== 'loan-task' || effect.task.kind !== 'borrow') return;
       const obstacle = this.#obstacles(world.host(node)).toBorrow;
-      if (world.loans.isBorrowedBy(node, address)) return;
+      // A loan of several addresses is still announced after the cluster has started only the first one.
+      const isStarted = world.host(node).services.get(address) !== undefined;
+      if (isStarted || world.loans.isBorrowedBy(node, address)) return;
       if (obstacle !== undefined)
         world.report('forbidden-loan', `${node} borrows ${address}, although ${obstacle}`);
       if (this.#lasts(`served ${node}`, this.#isServedFor(world.host(node)), EVIDENCE_MS))

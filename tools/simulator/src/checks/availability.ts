@@ -152,8 +152,6 @@ export class AvailabilityChecker {
     if (NODE_FAILURES.includes(kind)) return costOfNodeFailure(cluster, node, others);
     if (kind !== 'split' && kind !== 'isolate') return undefined;
     const sides = kind === 'split' ? groups : [[node], others];
-    if (isPlainPair(cluster) && this.#hasJustThawed()) return sides;
-    episode.survivors = this.#forecastSurvivors(sides);
     return this.#costOfSplit(sides, episode);
   }
 
@@ -175,6 +173,8 @@ export class AvailabilityChecker {
 
   #costOfSplit(sides: readonly (readonly string[])[], episode: Episode): Episode['affordable'] {
     const cluster = this.#cluster;
+    if (isPlainPair(cluster) && this.#hasJustThawed()) return sides;
+    episode.survivors = this.#forecastSurvivors(sides);
     if (isPlainPair(cluster)) return this.#costOfPairSplit(sides, episode);
     const minority = sides.filter((side) => 2 * votesOf(cluster, side) < votesOf(cluster));
     if (cluster.arbitrator === 'lms') return sides;

@@ -112,6 +112,11 @@ function hasUnawaitedStandby(instance: Instance): boolean {
   );
 }
 
+/** The agent can tell that a server has taken a standby's name only while both are connected. */
+function hasTwins(instance: Instance): boolean {
+  return [...(primaryOf(instance)?.senders ?? [])].some(({ name }) => name === instance.node.guest);
+}
+
 function hasSuccessor(instance: Instance): boolean {
   return [...(instance.node.server?.senders ?? [])].some(
     ({ name, receiver: { node } }) =>
@@ -191,7 +196,7 @@ const DUTIES: readonly Duty<Instance>[] = [
   {
     checker: 'false-record',
     omission: 'keeps a standby complete although another server has its name',
-    applies: (each) => primaryOf(each) !== undefined && each.node.guest !== undefined,
+    applies: hasTwins,
     isDone: (each) => stateOf(each, each.node.guest ?? '') !== 'complete',
   },
   {

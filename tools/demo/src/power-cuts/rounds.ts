@@ -142,7 +142,12 @@ async function cutUntilFenced(stage: DemoContext, node: DemoNodeName): Promise<v
   await stage.pdu.switch(node, 'off');
   await waitForCondition(`${node} is fenced`, async () => {
     // The log is long, so it is read only after the PDU has received the command.
-    if ((await stage.pdu.shots(cursor, node)).length === 0) return false;
-    return stage.log(otherNode(node), from).some(({ event }) => event === 'fence-confirmed');
+    if ((await stage.pdu.shots(cursor, node)).length > 0)
+      return stage.log(otherNode(node), from).some(({ event }) => event === 'fence-confirmed');
+    // A peer that lost power in the middle of a reboot completes its stored "on", which may undo this cut.
+    const { outlets } = await stage.pdu.status();
+    if (outlets.some(({ name, power }) => name === node && power === 'on'))
+      await stage.pdu.switch(node, 'off');
+    return false;
   });
 }

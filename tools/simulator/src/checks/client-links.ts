@@ -4,6 +4,7 @@
  * all daemons were working.
  */
 import { OCF } from '@holdfast/base';
+import { everyResource } from '@holdfast/cib';
 import { CLIENT_LINK_PREFIX, SEPARATION_PREFIX } from '@holdfast/status';
 import type { Host, PortFault, World } from '@holdfast/world';
 import { type ClusterDesign, LINKED_ADDRESS } from '../scenario/scenario.ts';
@@ -48,7 +49,7 @@ export function watchClientLinks(world: World, { clientLinks }: ClusterDesign): 
     if (!network.isFlawless()) flawedAt = world.now();
     // A round of requests that began during a fault may still lead to a verdict.
     const isQuiet = world.now() - flawedAt > PUBLISH_MS;
-    if (!world.hosts.every((host) => isInFullView(world, host))) checkers = [];
+    if (!world.hosts.every((host) => isInFullView(world, host) && hasAddress(host))) checkers = [];
     else if (checkers.length === 0 && world.hosts.every(isUp) && isQuiet)
       checkers = world.hosts.map((host) => new PortChecker(world, host));
     for (const each of checkers) each.update();
@@ -71,6 +72,12 @@ function isInFullView({ hosts }: World, { daemon }: Host): boolean {
   return (
     daemon?.isCurrent() === true && view?.kind === 'agreed' && view.members.length === hosts.length
   );
+}
+
+/** A renamed address has other attributes, and a new history on each node. */
+function hasAddress({ daemon }: Host): boolean {
+  const resources = daemon?.node.controller.store.configuration.resources ?? [];
+  return [...everyResource(resources)].some(({ id }) => id === LINKED_ADDRESS);
 }
 
 function attributeOf({ name, daemon }: Host, prefix: string): string | undefined {

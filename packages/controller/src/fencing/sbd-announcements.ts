@@ -65,17 +65,11 @@ export function sbdAnnouncementOf(
   return announced?.incarnation === incarnation ? announced : undefined;
 }
 
-/** Cached per configuration, because the status is read often but the configuration rarely changes. */
-const sbdConfigs = new WeakMap<object, FencingConfig | undefined>();
-
 function configWithSbd({ store: { configuration } }: ControllerState): FencingConfig | undefined {
-  if (!sbdConfigs.has(configuration)) {
-    const config = readFencingConfig(configuration);
-    const isUsed =
-      clusterOption(configuration, 'stonith-enabled') && config.devices.some(isSbdFenceDevice);
-    sbdConfigs.set(configuration, isUsed ? config : undefined);
-  }
-  return sbdConfigs.get(configuration);
+  const config = readFencingConfig(configuration);
+  const isUsed =
+    config.devices.some(isSbdFenceDevice) && clusterOption(configuration, 'stonith-enabled');
+  return isUsed ? config : undefined;
 }
 
 /** Returns the nodes, present or absent, that cannot be fenced by an SBD device configured for them. */

@@ -128,7 +128,7 @@ export { DIRECT_IO_COMMAND } from './text/direct-io.ts';
 export { NEIGHBOR_SCRIPT, neighborQueryScript } from './text/neighbor-script.ts';
 export { didYouMean, nearestWord } from './text/nearest-word.ts';
 export { parseJsonText } from './text/json-text.ts';
-export { findUndecodedText, INVALID_BYTES, NUL_BYTES } from './text/undecoded.ts';
+export { findUndecodedText, firstLineWith, INVALID_BYTES, NUL_BYTES } from './text/undecoded.ts';
 export {
   instantAfter,
   earliestInstant,

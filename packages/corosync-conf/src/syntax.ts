@@ -1,5 +1,5 @@
 /** Parses the text into a tree of sections (rules T6.1 to T6.3) without interpreting any names. */
-import { INVALID_BYTES, NUL_BYTES } from '@holdfast/base';
+import { firstLineWith, INVALID_BYTES, NUL_BYTES } from '@holdfast/base';
 import { addFault, addWarning, type ConfFindings } from './fault.ts';
 
 /** One `key: value` line. */
@@ -52,7 +52,12 @@ export function parseSyntax(text: string, found: ConfFindings): SyntaxTree {
   const open: OpenSection[] = [root];
   const strange = strangeEncoding(text);
   if (strange !== undefined) {
-    addFault(found, { line: 1, key: '' }, strange, 'save it as plain text in UTF-8');
+    addFault(
+      found,
+      { line: strange.line, key: '' },
+      strange.what,
+      'save it as plain text in UTF-8',
+    );
     return { root, lastLine: 1, balanced: false };
   }
   const lines = text.replace(BYTE_ORDER_MARK, '').split('\n');
@@ -86,10 +91,11 @@ export function parseSyntax(text: string, found: ConfFindings): SyntaxTree {
 }
 
 /** Describes an unsupported encoding or line ending, or returns undefined for plain text. */
-function strangeEncoding(text: string): string | undefined {
-  if (text.includes('\0')) return `the file ${NUL_BYTES.what}`;
+function strangeEncoding(text: string): { line: number; what: string } | undefined {
+  const nulLine = firstLineWith(text, '\0');
+  if (nulLine !== undefined) return { line: nulLine, what: `the file ${NUL_BYTES.what}` };
   const isOneLine = text.includes('\r') && !text.includes('\n');
-  return isOneLine ? 'the file uses CR-only line endings' : undefined;
+  return isOneLine ? { line: 1, what: 'the file uses CR-only line endings' } : undefined;
 }
 
 /** Parses one line. Returns false if the line breaks the nesting of sections. */

@@ -186,6 +186,7 @@ void t.test('a byte-order mark and CRLF are accepted, and UTF-16 and CR are reje
   t.same(faults(SEED.replaceAll('\n', '\r')), [
     'c:1: the file uses CR-only line endings; save it as plain text in UTF-8.',
   ]);
+  t.match(faults(`# a\n\n# \0\n${SEED}`), [/^c:3: the file contains NUL bytes/]);
   t.end();
 });
 

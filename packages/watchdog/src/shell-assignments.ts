@@ -3,7 +3,7 @@
  * escapes, comments, continuation lines and earlier variables work as in the shell. As in systemd's
  * EnvironmentFile, an unquoted value may contain blanks and semicolons.
  */
-import { fail, INVALID_BYTES, NUL_BYTES, ok, type Result } from '@holdfast/base';
+import { fail, firstLineWith, INVALID_BYTES, NUL_BYTES, ok, type Result } from '@holdfast/base';
 
 export type ShellAssignment = {
   readonly name: string;
@@ -38,8 +38,9 @@ type Scanner = {
 export function readShellAssignments(source: string): Result<ShellAssignments, ShellSyntaxError> {
   if (source.length > TEXT_LENGTH_MAX)
     return fail({ line: 1, message: `the file is longer than ${TEXT_LENGTH_MAX} characters` });
-  if (source.includes('\0'))
-    return fail({ line: 1, message: `the file ${NUL_BYTES.what}; ${NUL_BYTES.fix}` });
+  const nulLine = firstLineWith(source, '\0');
+  if (nulLine !== undefined)
+    return fail({ line: nulLine, message: `the file ${NUL_BYTES.what}; ${NUL_BYTES.fix}` });
   const text = source.replace(/\r\n?/g, '\n');
   const scanner: Scanner = { text, at: 0, variables: new Map(), referenced: new Set() };
   const assignments: ShellAssignment[] = [];

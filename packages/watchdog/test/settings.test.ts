@@ -9,6 +9,9 @@ void t.test('invalid bytes are accepted in a comment, and refused in a value', (
     fault: /^f:2: SBD_DEVICE: the value contains bytes that are not valid UTF-8; retype/,
   });
   t.match(readWatchdogSettings('S\0B\0D\0', 'f'), { fault: /UTF-16 without a byte order mark/ });
+  t.match(readWatchdogSettings('# a\r\n\r\nSBD_\0DEVICE=\r\n', 'f'), {
+    fault: /^f:3: .* NUL bytes/,
+  });
   t.end();
 });
 

@@ -10,11 +10,16 @@ export const NUL_BYTES = {
   fix: 'save it as UTF-8',
 } as const;
 
+/** Returns the number of the first line that contains the character, or undefined if none does. */
+export function firstLineWith(text: string, character: string): number | undefined {
+  const at = text.indexOf(character);
+  return at < 0 ? undefined : text.slice(0, at).split(/\r\n?|\n/).length;
+}
+
 /** Returns an error if the text contains a NUL, or the character U+FFFD that replaces invalid bytes. */
 export function findUndecodedText(text: string): string | undefined {
-  const lineOf = (at: number): number => text.slice(0, at).split(/\r\n?|\n/).length;
-  const [nul, invalid] = [text.indexOf('\0'), text.indexOf('\ufffd')];
-  if (nul >= 0) return `line ${lineOf(nul)}: the file ${NUL_BYTES.what}; ${NUL_BYTES.fix}`;
-  if (invalid < 0) return undefined;
-  return `line ${lineOf(invalid)} ${INVALID_BYTES.what}; ${INVALID_BYTES.fix}`;
+  const [nul, invalid] = [firstLineWith(text, '\0'), firstLineWith(text, '\ufffd')];
+  if (nul !== undefined) return `line ${nul}: the file ${NUL_BYTES.what}; ${NUL_BYTES.fix}`;
+  if (invalid === undefined) return undefined;
+  return `line ${invalid} ${INVALID_BYTES.what}; ${INVALID_BYTES.fix}`;
 }

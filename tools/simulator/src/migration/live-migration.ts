@@ -140,7 +140,9 @@ function runFaulty(round: Round): void {
 
 function expectSurvival(round: Round, { name, host }: Incident): void {
   const { bench, volume, guest, source } = round;
-  expectService(bench, volume, `the guest continues despite the ${name}`);
+  expectService(bench, volume, `the guest continues despite the ${name}`, () =>
+    mustAwaitSource(round),
+  );
   // A busy guest has never left the source, which needs neither the target nor the replication.
   const sparesSource = name === 'replication cut' || (name === 'power cut' && host !== source);
   if (guest.isBusy && sparesSource) expectNoRestart(round);

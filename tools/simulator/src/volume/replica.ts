@@ -23,6 +23,7 @@ import { Cibadmin } from '../agents/cibadmin.ts';
 import type { ResourceDesign } from '../scenario/scenario.ts';
 import { allowedNode, DRBD_RESOURCE } from './constraint.ts';
 import { configOf, DrbdConf } from './drbd-conf.ts';
+import { FAILED_DISK_PATH } from './duties.ts';
 import { Handlers } from './handlers.ts';
 import { ReplicaPast } from './replica-past.ts';
 import { Saves } from './saves.ts';
@@ -166,7 +167,9 @@ export class Replica {
   mayBeBehind(): boolean {
     const allowed = allowedNode(this, 'original');
     if (!this.#metadata.wasUpToDate) return true;
-    return allowed === undefined ? this.past.hasFailed : allowed === this.peer;
+    // The agent cannot tell a disk that hangs during a start from one that has failed earlier.
+    const hasHungAtStart = this.past.hangs > 0 && this.files.has(FAILED_DISK_PATH);
+    return allowed === undefined ? this.past.hasFailed || hasHungAtStart : allowed === this.peer;
   }
 
   /** Returns true if nothing on this disk shows that it may lack writes. */

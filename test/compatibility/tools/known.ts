@@ -44,6 +44,12 @@ function reachesAllMembers(call: Comparison): boolean {
   return members.every((id) => facts.includes(`primitive#${id} meta_attributes ${name}=${value}`));
 }
 
+/** Returns true if only Pacemaker takes the target of a move for the current node of the promotable clone. */
+function refusesUnpromotedNode(call: Comparison): boolean {
+  const isPromotable = valueOf(call, '-r') === 'db' && call.ours.cib.includes('name="promotable"');
+  return isPromotable && call.theirs.code === 108 && call.ours.code === 0;
+}
+
 export const KNOWN_DIFFERENCES: Readonly<Record<string, (call: Comparison) => boolean>> = {
   'a meta-attribute of a group, clone or bundle': reachesAllMembers,
   'a resource that has a value in several sets': (call) =>
@@ -61,7 +67,7 @@ export const KNOWN_DIFFERENCES: Readonly<Record<string, (call: Comparison) => bo
   'moving a cloned resource by its own name': (call) =>
     /^(db|pool|one|two)$/.test(valueOf(call, '-r')) &&
     has(call, '--move', '--ban') &&
-    differsOnlyIn(call, /#cli-ban-/),
+    (differsOnlyIn(call, /#cli-ban-/) || refusesUnpromotedNode(call)),
   'repeating a move or ban with another lifetime': (call) =>
     has(call, '--move', '--ban') &&
     (call.theirs.code === 78 || differsOnlyIn(call, /^-rsc_location#cli-.*\/rule/)) &&

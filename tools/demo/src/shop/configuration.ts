@@ -15,9 +15,18 @@ type ShopOptions = {
   readonly preferredNode: DemoNodeName;
 };
 
+/** Returns the fence devices for the first PDU, with an optional delay that protects haone. */
+export function rackPduDevices(net: DemoNetwork, delayMs?: number): string[] {
+  const pdu = `${deviceAddressOptions(net, 'rack-pdu')} community=${DEVICE_LOGINS.writeCommunity} power_timeout=1s discharge_time=1s`;
+  const delay = delayMs === undefined ? '' : ` pcmk_delay_base=${delayMs / 1000}s`;
+  return [
+    `primitive fence-haone stonith:fence-pdu params pcmk_host_map="haone:1"${delay} ${pdu}`,
+    `primitive fence-hatwo stonith:fence-pdu params pcmk_host_map="hatwo:2" ${pdu}`,
+  ];
+}
+
 /** Returns the lines of a `crm configure` script. */
 export function shopConfiguration(net: DemoNetwork, options: ShopOptions): string[] {
-  const pdu = `${deviceAddressOptions(net, 'rack-pdu')} community=${DEVICE_LOGINS.writeCommunity} power_timeout=1s discharge_time=1s`;
   const ip = `${net.prefix}.${HOST_NUMBERS.service}`;
   const command = shellLine(
     ...[process.execPath, '--import', pathToFileURL(PRELOAD_MAIN).href, TILL_MAIN],
@@ -29,8 +38,7 @@ export function shopConfiguration(net: DemoNetwork, options: ShopOptions): strin
     // A busy machine must not turn a slow operation into a failed one.
     'op_defaults timeout=120s',
     'rsc_defaults resource-stickiness=100',
-    `primitive fence-haone stonith:fence-pdu params pcmk_host_map="haone:1" pcmk_delay_base=${options.fenceDelayMs / 1000}s ${pdu}`,
-    `primitive fence-hatwo stonith:fence-pdu params pcmk_host_map="hatwo:2" ${pdu}`,
+    ...rackPduDevices(net, options.fenceDelayMs),
     'primitive disk ocf:holdfast:volume params drbd_resource=r0 op monitor interval=5s role=Promoted op monitor interval=2s role=Unpromoted',
     'clone disks disk meta promotable=true notify=true',
     `primitive files ocf:lab:filesystem params device=${VOLUME_DEVICE} directory=${MOUNT_POINT} op monitor interval=20s`,

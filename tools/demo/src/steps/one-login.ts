@@ -12,7 +12,8 @@ import {
   type DemoContext,
 } from '../demo-context.ts';
 import type { DemoCluster } from '../demo-cluster.ts';
-import { FENCING_TOPOLOGY, SUPPLIES } from './second-device.ts';
+import { rackPduDevices } from '../shop/configuration.ts';
+import { FENCING_TOPOLOGY, secondPduDevices, SUPPLIES } from './second-device.ts';
 import { staysTrue, waitForValue, waitForCondition } from '../waits.ts';
 
 const NAME = '10 one login';
@@ -22,7 +23,7 @@ export async function singleLoginPduStep(stage: DemoContext): Promise<string> {
   const { timeline, pdu } = stage;
   await waitForPowerRestored(stage);
   await switchOutlets(stage, 'on', ['old-pdu']);
-  // The levels change first, because the cluster distrusts a device that reports a running node as off.
+  // The devices change first, because the cluster distrusts a device that reports a running node as off.
   await configure(stage, configurationFor(stage.world));
   await switchOutlets(stage, 'off', SUPPLIES);
   timeline.say('PDU', 'both nodes are now powered by the old PDU');
@@ -62,7 +63,12 @@ export async function singleLoginPduStep(stage: DemoContext): Promise<string> {
   await waitForBothNodes(stage);
   await switchOutlets(stage, 'on', SUPPLIES);
   // The loser's interrupted reboot would switch the old outlet back on for as long as its device is configured.
-  await configure(stage, [FENCING_TOPOLOGY, `delete ${NODE_NAMES.map(consoleOf).join(' ')}`]);
+  await configure(stage, [
+    ...rackPduDevices(stage.world.net),
+    ...secondPduDevices(stage.world.net),
+    FENCING_TOPOLOGY,
+    `delete ${NODE_NAMES.map(consoleOf).join(' ')}`,
+  ]);
   await waitForPowerRestored(stage);
   await switchOutlets(stage, 'off', ['old-pdu']);
   timeline.say('PDU', 'both nodes are back on the two newer PDUs');
@@ -113,5 +119,7 @@ function configurationFor({ net }: DemoCluster): string[] {
         `primitive ${consoleOf(name)} stonith:fence-console params pcmk_host_map="${name}:${outletOf(name)}" ${deviceAddressOptions(net, 'old-pdu')} username=${username} password=${password}`,
     ),
     `fencing_topology ${NODE_NAMES.map((name) => `${name}: ${consoleOf(name)}`).join(' ')}`,
+    // Every configured outlet counts as a supply that the level must switch off.
+    `delete ${NODE_NAMES.map((name) => `fence-${name} second-${name}`).join(' ')}`,
   ];
 }

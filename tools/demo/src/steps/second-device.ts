@@ -3,6 +3,7 @@
  * is off.
  */
 import { labNowMs } from '@holdfast/lab';
+import type { DemoNetwork } from '../corosync-conf.ts';
 import { bmcOf, DEVICE_LOGINS, type PduName, deviceAddressOptions } from '../devices.ts';
 import { type DemoNodeName, NODE_NAMES, outletOf } from '../paths.ts';
 import { nodeOfPowerEvent } from '../power-client.ts';
@@ -85,7 +86,7 @@ async function configure(stage: DemoContext): Promise<void> {
 
 /** Returns the configuration. The fencing delay moves to the device that is tried first. */
 function configurationFor({ net }: DemoCluster): string {
-  const { bmc, writeCommunity } = DEVICE_LOGINS;
+  const { bmc } = DEVICE_LOGINS;
   const login = `username=${bmc.name} password=${bmc.password} login_timeout=1s`;
   const delay = (name: DemoNodeName): string =>
     name === 'haone' ? ` pcmk_delay_base=${PROTECTING_DELAY_MS / 1000}s` : '';
@@ -94,15 +95,19 @@ function configurationFor({ net }: DemoCluster): string {
       (name) =>
         `primitive ${bmcOf(name)} stonith:fence-ipmi params pcmk_host_list=${name}${delay(name)} pcmk_off_retries=1 ${deviceAddressOptions(net, name)} ${login}`,
     ),
-    ...NODE_NAMES.map(
-      (name) =>
-        `primitive second-${name} stonith:fence-pdu params pcmk_host_map="${name}:${outletOf(name)}" pcmk_off_retries=1 discharge_time=1s ${deviceAddressOptions(net, 'second-pdu')} community=${writeCommunity} snmp_timeout=500ms`,
-    ),
+    ...secondPduDevices(net),
     FENCING_TOPOLOGY,
     'commit',
     'quit',
     '',
   ].join('\n');
+}
+
+export function secondPduDevices(net: DemoNetwork): string[] {
+  return NODE_NAMES.map(
+    (name) =>
+      `primitive second-${name} stonith:fence-pdu params pcmk_host_map="${name}:${outletOf(name)}" pcmk_off_retries=1 discharge_time=1s ${deviceAddressOptions(net, 'second-pdu')} community=${DEVICE_LOGINS.writeCommunity} snmp_timeout=500ms`,
+  );
 }
 
 export async function switchSupplies(

@@ -2,6 +2,7 @@
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { Script } from 'node:vm';
 import t from 'tap';
 import { searchJointly } from '#src/mutants/joint-search.js';
@@ -65,7 +66,8 @@ void t.test('the names are unique, and every area has at least four mutations', 
 });
 
 void t.test('every mutation applies to the compiled code, and the result parses', (t) => {
-  for (const mutation of MUTATIONS)
+  const safeguards = loadMutations(fileURLToPath(new URL('../safeguards', import.meta.url)));
+  for (const mutation of [...MUTATIONS, ...safeguards])
     t.doesNotThrow(() => {
       for (const [path, source] of mutatedSources(mutation)) parseModule(source, path);
     }, mutation.name);

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import t from 'tap';
-import { loadMutations, type Mutation, mutatedSources } from '#src/mutants/mutation.js';
+import { loadMutations, type Mutation } from '#src/mutants/mutation.js';
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const DIRECTORY = pathOf('../safeguards');
@@ -15,7 +15,7 @@ const TESTS: Readonly<Record<string, readonly string[]>> = {
 
 function failsATest({ name, edits }: Mutation): boolean {
   const edited = edits[0]?.file.split('/')[1] ?? '';
-  // The power monitor's tests cover the wait of a waiver, which `fencing` calculates.
+  // The power monitor's tests cover the wait of a waiver and the key of a drill, which `fencing` calculates.
   const owner = edited === 'fencing' ? 'power-monitor' : edited;
   const env = { ...process.env, HOLDFAST_MUTATION: name, HOLDFAST_MUTATIONS_DIRECTORY: DIRECTORY };
   return (TESTS[owner] ?? []).some((test) => {
@@ -29,7 +29,5 @@ function failsATest({ name, edits }: Mutation): boolean {
   });
 }
 
-for (const mutation of loadMutations(DIRECTORY)) {
-  t.doesNotThrow(() => mutatedSources(mutation), `${mutation.name} matches the code`);
+for (const mutation of loadMutations(DIRECTORY))
   t.ok(failsATest(mutation), `a test detects: ${mutation.change}`);
-}

@@ -77,28 +77,60 @@ void t.test("another node's outlet is skipped if one of that node's levels has i
   t.end();
 });
 
-void t.test('a stopped device blocks only the levels that would use it', (t) => {
-  const primitive = (node: string, role: string) =>
-    `<primitive id="bmc-${node}" class="stonith" type="fence_ipmilan">
-      <instance_attributes id="p${node}"><nvpair id="h${node}" name="pcmk_host_list" value="${node}"/></instance_attributes>
-      <meta_attributes id="m${node}"><nvpair id="r${node}" name="target-role" value="${role}"/></meta_attributes>
+/** Returns the usable levels of the nodes a and b, and the faults. `devices` maps IDs of the form KIND-NODE to roles. */
+function withStoppedDevices(devices: Record<string, string>, levels: string) {
+  const primitives = Object.entries(devices).map(([id, role]) => {
+    const [kind, node] = id.split('-');
+    return `<primitive id="${id}" class="stonith" type="${kind === 'bmc' ? 'fence_ipmilan' : 'fence_apc_snmp'}">
+      <instance_attributes id="p${id}"><nvpair id="h${id}" name="pcmk_host_list" value="${node}"/></instance_attributes>
+      <meta_attributes id="m${id}"><nvpair id="r${id}" name="target-role" value="${role}"/></meta_attributes>
     </primitive>`;
+  });
   const { configuration } = readConfiguration(
     cibWith(`<nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes>
-      <resources>${primitive('a', 'Started')}${primitive('b', 'Stopped')}</resources>
-      <fencing-topology>
-        <fencing-level id="of-a" index="1" target="a" devices="bmc-a,bmc-b"/>
-        <fencing-level id="of-b" index="1" target="b" devices="bmc-a,bmc-b"/>
-      </fencing-topology>`),
+      <resources>${primitives.join('')}</resources>
+      <fencing-topology>${levels}</fencing-topology>`),
   );
   const fencer = readFencingConfig(configuration);
-  t.strictSame(plan(fencer, {}), ['bmc-a']);
-  t.strictSame(plan(fencer, { target: nodeName('b') }), []);
   const faults = checkFencingLevels(configuration, everyFenceDevice(configuration));
+  return {
+    a: plan(fencer, {}),
+    b: plan(fencer, { target: nodeName('b') }),
+    faults: faults.map(({ element, what }) => `${element}: ${what}`),
+  };
+}
+
+const skipped = (id: string, stopped: string) =>
+  `${id}: the level is skipped because the target-role of ${stopped} is Stopped`;
+
+void t.test('a stopped device blocks only the levels that would use it', (t) => {
+  const bmcs = { 'bmc-a': 'Started', 'bmc-b': 'Stopped' };
+  const levelOf = (id: string, targets: string) =>
+    `<fencing-level id="${id}" index="1" ${targets} devices="bmc-a,bmc-b"/>`;
   t.strictSame(
-    faults.map(({ element, what }) => `${element}: ${what}`),
-    ['of-b: the level is skipped because the target-role of bmc-b is Stopped'],
+    withStoppedDevices(bmcs, levelOf('of-a', 'target="a"') + levelOf('of-b', 'target="b"')),
+    { a: ['bmc-a'], b: [], faults: [skipped('of-b', 'bmc-b')] },
   );
+  t.strictSame(
+    withStoppedDevices(bmcs, levelOf('both', 'target-pattern="^[ab]$"')),
+    { a: ['bmc-a'], b: [], faults: [skipped('both', 'bmc-b')] },
+    'one level for both nodes',
+  );
+  t.strictSame(
+    withStoppedDevices(bmcs, levelOf('later', 'target-pattern="^c$"')).faults,
+    [skipped('later', 'bmc-b')],
+    'a level for nodes that do not exist yet',
+  );
+  t.end();
+});
+
+void t.test('a level is skipped if one of its two outlets is stopped', (t) => {
+  const { a, faults } = withStoppedDevices(
+    { 'left-a': 'Started', 'right-a': 'Stopped' },
+    '<fencing-level id="of-a" index="1" target="a" devices="left-a,right-a"/>',
+  );
+  t.strictSame(a, []);
+  t.strictSame(faults, [skipped('of-a', 'right-a')]);
   t.end();
 });
 

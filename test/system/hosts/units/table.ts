@@ -147,7 +147,8 @@ const ACTIONS = {
       ...rows.map(
         ({ id, unit, type = unit }) => `primitive ${id} 'systemd:${type}' op monitor interval=3s`,
       ),
-      `group all slow ${rows.map(({ id }) => id).join(' ')} meta resource-stickiness=100 migration-threshold=100`,
+      // With failure-retry, the cluster would wait after `systemctl stop`, which some rows use as their crash.
+      `group all slow ${rows.map(({ id }) => id).join(' ')} meta resource-stickiness=100 migration-threshold=100 failure-retry=0`,
     );
     t.notMatch(messages, /WARNING(?!.*oneshot.service is unmonitored)/);
     t.same(await property(active, 'InvocationID', ...units), before, 'no unit is restarted');

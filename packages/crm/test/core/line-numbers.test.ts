@@ -35,6 +35,16 @@ void t.test('an invalid element in an XML file is reported with its line', async
 
 const SMILE = '<operations \u{1f642}="1"/>';
 
+void t.test('an error in the topology as a whole names its line', async (t) => {
+  const script = [
+    'primitive f stonith:fence_ipmilan params pcmk_host_list=haone ip=192.0.2.1',
+    'fencing_topology haone: f hatwo: f',
+    'primitive a Dummy',
+  ].join('\n');
+  const { err } = await crm(await fakeDaemon(t), ['configure'], script);
+  t.match(err, /^ERROR: line 2: fencing_topology: f switches off haone/m);
+});
+
 void t.test('an element without an ID is located through its parent', async (t) => {
   const daemon = await fakeDaemon(t);
   const primitive = (id: string, inside: string): string =>

@@ -28,7 +28,7 @@ export const SHELL_LINES: readonly string[] = [
   'rsc_defaults resource-stickiness=100',
   'op_defaults $id=z rule date gt 2030-01-01 timeout=20s',
   'tag w: web b',
-  'fencing_topology haone: d,f d hatwo: f attr:rack=1 d pattern:x.* f',
+  'fencing_topology haone: d,f f hatwo: d attr:rack=1 d pattern:x.* f',
   'alert n1 /bin/true attributes x=1 select nodes attributes { a b } to { me meta timeout=5s }',
   'role r write meta:web:target-role read xpath:"//nodes" deny type:nvpair attr:x',
   'acl_target someone r',

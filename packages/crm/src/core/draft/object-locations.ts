@@ -6,6 +6,9 @@ import { everyElement, type XmlElement } from '@holdfast/cib';
 import { everyCrmObject, type ParsedCrmObject } from '@holdfast/crm-language';
 import type { CrmShell } from '../shell.ts';
 
+/** The topology has no ID, so commands and findings use this name. */
+const TOPOLOGY_ID = 'fencing_topology';
+
 export function rememberObjectPlace(
   shell: CrmShell,
   parsed: ParsedCrmObject,
@@ -74,7 +77,7 @@ function ownersById(cib: XmlElement): ReadonlyMap<string, string> {
 function keyOfParsed(parsed: ParsedCrmObject): string {
   switch (parsed.kind) {
     case 'topology':
-      return 'fencing-topology';
+      return TOPOLOGY_ID;
     case 'op':
       return parsed.resource;
     case 'node':
@@ -91,5 +94,6 @@ function keyOfParsed(parsed: ParsedCrmObject): string {
 }
 
 function keyOfElement({ name, attributes }: XmlElement): string {
+  if (name === 'fencing-topology') return TOPOLOGY_ID;
   return attributes['uname'] ?? attributes['id'] ?? name;
 }

@@ -46,6 +46,8 @@ class LoanChecker {
   #mustBeHeld = false;
   #wasHealed = true;
   #lastBorrowers: readonly Host[] = [];
+  /** The daemons of these borrowers. A restart ends a loan, and can fall between two polls. */
+  #lastDaemons: readonly Host['daemon'][] = [];
   /** When two nodes last had the address. */
   #sharedAt = -Infinity;
   #hasFalseAlarm = false;
@@ -114,6 +116,7 @@ class LoanChecker {
     this.#checkHeld(isHealed, names.length);
     this.#checkUnmanagedLoans(names.length);
     this.#lastBorrowers = borrowers;
+    this.#lastDaemons = borrowers.map(({ daemon }) => daemon);
     this.#checkBorrowers(borrowers);
     this.#checkFailingHolder(isHealed);
     this.#checkLoanBegins(isHealed);
@@ -140,7 +143,11 @@ class LoanChecker {
     const world = this.#world;
     if (holders > 0 || this.#awaitsRetry() || world.now() <= this.#sharedAt + HEALING_MS) return;
     const host = this.#lastBorrowers.find(
-      (each) => isStaying(each) && isAlone(each) && this.#obstacles(each).isUnmanaged,
+      (each) =>
+        this.#lastDaemons.includes(each.daemon) &&
+        isStaying(each) &&
+        isAlone(each) &&
+        this.#obstacles(each).isUnmanaged,
     );
     if (host !== undefined)
       world.report('no-holder', `${host.name} gives up ${this.#address} during maintenance`);

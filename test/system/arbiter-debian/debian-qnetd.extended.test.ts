@@ -39,10 +39,10 @@ async function runSession(t: Test, pair: HoldfastPair, tls: RegExp): Promise<voi
   const counts = countsIn(t, pair);
   await hosts.partition(FIRST, SECOND);
   await pair.start('haone');
-  // Unlike Corosync, Holdfast expects the device's vote before it has first seen the device.
+  // Unlike Corosync, Holdfast expects the device's vote before it has seen the device, and implies wait_for_all.
   await counts('haone', { ...LOSER, word: 'none' }, 'S116, alone');
   await hosts.partition(SECOND);
-  await counts('haone', WINNER, 'S117, with the vote');
+  await counts('haone', { ...WINNER, isQuorate: false }, 'S117, with the vote');
   await pair.start('hatwo');
   await counts('haone', ALL, 'S118, hatwo has no connection');
   await counts('hatwo', { ...ALL, word: 'none' }, 'S118, the vote counts for all members');

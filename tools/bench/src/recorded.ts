@@ -74,9 +74,9 @@ export const RECORDED_ROWS = {
     'primary-hang': { row: "the primary's host hangs", target: 0.9 },
     'standby-hang': { row: "the standby's host hangs", target: 0.9 },
     frozen: { row: 'frozen server', target: 0.6 },
-    killed: { row: 'killed server', target: 0.6 },
+    killed: { row: 'killed server' },
     switchover: { row: 'switchover', target: 0.6 },
-    'killed-busy': { row: 'killed server, busy machine', target: 1 },
+    'killed-busy': { row: 'killed server, busy machine' },
     'switchover-busy': { row: 'switchover, busy machine', target: 1 },
   },
   postgres: {

@@ -1,8 +1,7 @@
 /** Checks the commands with which the volume agent overrules DRBD, at the moment when it runs them. */
 import { parseDrbdFailedDisk } from '@holdfast/drbd';
 import { wereCallsDisturbed } from '../agents/call-faults.ts';
-import { allowedNode, isConstraintStored, peerState } from './constraint.ts';
-import { FAILED_DISK_PATH } from './duties.ts';
+import { allowedNode, FAILED_DISK_PATH, isConstraintStored, peerState } from './constraint.ts';
 import type { Replica } from './replica.ts';
 import type { Writer } from './writer.ts';
 

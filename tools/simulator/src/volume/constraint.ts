@@ -7,7 +7,7 @@ import {
   newXmlElement,
   type XmlElement,
 } from '@holdfast/cib';
-import { drbdYieldPath } from '@holdfast/drbd';
+import { drbdFailedDiskPath, drbdYieldPath } from '@holdfast/drbd';
 import { readNodeMachine } from '@holdfast/node';
 import type { Host } from '@holdfast/world';
 import { type ResourceDesign, topIdOf } from '../scenario/scenario.ts';
@@ -15,6 +15,7 @@ import { type ResourceDesign, topIdOf } from '../scenario/scenario.ts';
 export const DRBD_RESOURCE = 'r0';
 /** While this file exists, the node leaves the constraint to its peer. */
 export const YIELD_PATH = drbdYieldPath(DRBD_RESOURCE);
+export const FAILED_DISK_PATH = drbdFailedDiskPath(DRBD_RESOURCE);
 
 type Place = { readonly host: Host; readonly design: ResourceDesign };
 

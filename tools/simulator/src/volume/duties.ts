@@ -9,7 +9,6 @@
  * - `writes-blocked`: I/O is resumed once the peer is a member or confirmed down.
  */
 import type { Performed } from '@holdfast/agent';
-import { drbdFailedDiskPath } from '@holdfast/drbd';
 import type { Host } from '@holdfast/world';
 import {
   type AgentRules,
@@ -18,7 +17,7 @@ import {
   ownAttribute,
   type Success,
 } from '../agents/duties.ts';
-import { allowedNode, DRBD_RESOURCE, peerState, YIELD_PATH } from './constraint.ts';
+import { allowedNode, FAILED_DISK_PATH, peerState, YIELD_PATH } from './constraint.ts';
 import type { Replica } from './replica.ts';
 import type { Writer } from './writer.ts';
 
@@ -28,8 +27,6 @@ export type Copy = {
   readonly writer: Writer;
   readonly isWaived: () => boolean;
 };
-
-export const FAILED_DISK_PATH = drbdFailedDiskPath(DRBD_RESOURCE);
 
 function isExcused({ warnings = [] }: Performed): boolean {
   return warnings.some(({ code }) => /^(recovery|monitor-unknown|configuration-)/.test(code));

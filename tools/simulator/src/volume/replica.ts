@@ -21,9 +21,8 @@ import {
 import { Alarm, type Host, type World } from '@holdfast/world';
 import { Cibadmin } from '../agents/cibadmin.ts';
 import type { ResourceDesign } from '../scenario/scenario.ts';
-import { allowedNode, DRBD_RESOURCE } from './constraint.ts';
+import { allowedNode, DRBD_RESOURCE, FAILED_DISK_PATH } from './constraint.ts';
 import { configOf, DrbdConf } from './drbd-conf.ts';
-import { FAILED_DISK_PATH } from './duties.ts';
 import { Handlers } from './handlers.ts';
 import { ReplicaPast } from './replica-past.ts';
 import { Saves } from './saves.ts';

@@ -19,6 +19,25 @@ void t.test('a different effect and an unreported mistake are silent differences
   t.end();
 });
 
+void t.test('only the refusal of a move to an unpromoted instance is a known difference', (t) => {
+  const state = (node, task) =>
+    `<node_state id="${node}" uname="${node}"><lrm_rsc_op operation_key="db_${task}_0"/></node_state>`;
+  const cib = `<nvpair name="promotable"/>${state('left', 'promote')}${state('right', 'start')}`;
+  const side = (code) => ({ code, cib, stdout: '', stderr: '', changes: [] });
+  const differenceOf = (node) =>
+    knownDifference({
+      ...caseOf(1),
+      program: 'crm_resource',
+      words: ['-r', 'db', '--move', '-N', node],
+      cib,
+      ours: side(0),
+      theirs: side(108),
+    });
+  t.equal(differenceOf('right'), 'listed: moving a cloned resource by its own name');
+  t.equal(differenceOf('left'), undefined);
+  t.end();
+});
+
 void t.test('the manual lists every known difference', (t) => {
   const page = readFileSync(
     new URL('../../../../docs/reference/compatibility.md', import.meta.url),

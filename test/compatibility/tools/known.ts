@@ -44,10 +44,13 @@ function reachesAllMembers(call: Comparison): boolean {
   return members.every((id) => facts.includes(`primitive#${id} meta_attributes ${name}=${value}`));
 }
 
-/** Returns true if only Pacemaker takes the target of a move for the current node of the promotable clone. */
+/** Returns true if only Pacemaker refuses a move to a node that has an unpromoted instance of the promotable clone. */
 function refusesUnpromotedNode(call: Comparison): boolean {
   const isPromotable = valueOf(call, '-r') === 'db' && call.ours.cib.includes('name="promotable"');
-  return isPromotable && call.theirs.code === 108 && call.ours.code === 0;
+  const states = call.cib.split('<node_state ');
+  const target = states.slice(1).find((state) => state.includes(`uname="${valueOf(call, '-N')}"`));
+  const isUnpromoted = target?.includes('operation_key="db_start_0"') === true;
+  return isPromotable && isUnpromoted && call.theirs.code === 108 && call.ours.code === 0;
 }
 
 export const KNOWN_DIFFERENCES: Readonly<Record<string, (call: Comparison) => boolean>> = {

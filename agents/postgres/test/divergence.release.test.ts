@@ -140,26 +140,58 @@ void t.test('two promotions at the same location are told apart', { skip }, asyn
   await checkReturn(t, pair);
 });
 
-void t.test('a standby that has waited for a primary compares its WAL too', { skip }, async (t) => {
+// After a clean stop, the elected node runs no server. After a crash, it is a standby that is ahead of hatwo.
+for (const ending of ['demotion', 'crash'])
+  void t.test(
+    `a standby that waits after the primary's ${ending} compares its WAL too`,
+    { skip },
+    async (t) => {
+      const pair = await pairFor(t);
+      const { cluster } = pair;
+      await crash(pair, 'haone');
+      await promoteHatwoByHand(pair);
+      await promoteHaoneAlone(pair);
+      await pair.sql('haone', 'create table padding as select generate_series(1, 10000)');
+      if (ending === 'demotion') await pair.must(cluster, 'haone', 'demote');
+      else {
+        await crash(pair, 'haone');
+        await pair.must(cluster, 'haone', 'start');
+      }
+      cluster.members.add('hatwo');
+      await pair.must(cluster, 'hatwo', 'start');
+      await untilOpen(pair, 'hatwo');
+      const positionOf = (node) => cluster.host.nodeAttributes.get('postgres-db')?.get(node) ?? '';
+      await pair.monitorUntil(cluster, 'both nodes have published their positions', () =>
+        ['haone', 'hatwo'].every((node) => positionOf(node).includes('/')),
+      );
+      await pair.untilScored('haone');
+      t.equal(await pair.sql('hatwo', 'show primary_conninfo'), '', 'during the election');
+      await pair.must(cluster, 'haone', 'promote');
+      await pair.ask(cluster, 'hatwo', 'notify', {
+        CRM_meta_notify_active_uname: 'haone hatwo',
+        // Only in this mode does the notification connect a standby that has been away.
+        synchronous_strict: 'true',
+        ...{ CRM_meta_notify_type: 'post', CRM_meta_notify_operation: 'promote' },
+        ...{ CRM_meta_notify_promote_resource: 'db:0', CRM_meta_notify_promote_uname: 'haone' },
+      });
+      t.equal(await pair.sql('hatwo', 'show primary_conninfo'), '');
+      await pair.sql('haone', 'insert into n values (3)');
+      await checkSaved(t, pair);
+    },
+  );
+
+void t.test('a restarted standby gets the WAL that it lacks from another', { skip }, async (t) => {
   const pair = await pairFor(t);
   const { cluster } = pair;
+  await crash(pair, 'hatwo');
+  await pair.sql('haone', 'set synchronous_commit = local; insert into n values (2)');
   await crash(pair, 'haone');
-  await promoteHatwoByHand(pair);
-  await promoteHaoneAlone(pair);
-  await pair.must(cluster, 'haone', 'demote');
-  cluster.members.add('hatwo');
-  await pair.must(cluster, 'hatwo', 'start');
-  await pair.untilScored('haone');
-  await pair.must(cluster, 'haone', 'promote');
+  await pair.startBoth(cluster);
   await untilOpen(pair, 'hatwo');
-  await pair.ask(cluster, 'hatwo', 'notify', {
-    CRM_meta_notify_active_uname: 'haone hatwo',
-    // Only in this mode does the notification connect a standby that has been away.
-    synchronous_strict: 'true',
-    ...{ CRM_meta_notify_type: 'post', CRM_meta_notify_operation: 'promote' },
-    ...{ CRM_meta_notify_promote_resource: 'db:0', CRM_meta_notify_promote_uname: 'haone' },
-  });
-  t.equal(await pair.sql('hatwo', 'show primary_conninfo'), '');
-  await pair.sql('haone', 'insert into n values (3)');
-  await checkSaved(t, pair);
+  await pair.monitorUntil(
+    cluster,
+    'hatwo has the row without a primary',
+    async () => (await pair.sql('hatwo', VALUES)) === '1 2',
+  );
+  t.equal(await pair.sql('haone', 'select pg_is_in_recovery()'), 't');
 });

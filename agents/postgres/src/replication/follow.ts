@@ -23,6 +23,7 @@ import { keepPostgresPasswordFile, readPostgresAlone } from '../data/marks.ts';
 import { findOwnPostgresObstacle, findPostgresObstacle } from '../election/obstacles.ts';
 import { changePostgresSettings, type PostgresProcess } from '../server/query.ts';
 import { pollPostgres } from '../server/server.ts';
+import { readPostgresMemory } from '../memory.ts';
 import { tendStandbySlots } from '../slots/standby-slots.ts';
 import { launchPostgresStandby } from '../standby.ts';
 import {
@@ -34,6 +35,7 @@ import {
 import { postgresUpstreamConnection } from '../server/start-script.ts';
 import { applyInitialStandbyNames } from './strict.ts';
 import {
+  canFetchPostgresWal,
   checkPostgresLogin,
   followPostgresPrimary,
   isStreamingFromPostgresPrimary,
@@ -182,7 +184,7 @@ export async function publishPostgresPosition(
   return facts;
 }
 
-/** Streams missing WAL from a standby that is ahead, unless this node is a former primary that may have diverged. */
+/** Streams missing WAL from a standby that is ahead, unless this node may have diverged from it. */
 export async function fetchFromPostgresStandby(
   world: PostgresWorld,
   { server, view, facts }: Standby,
@@ -192,6 +194,9 @@ export async function fetchFromPostgresStandby(
   if (facts.upstream === connection && facts.slot === '') return;
   if (view.reports.get(node)?.system !== facts.system && view.reports.has(node)) return;
   if ((await readPostgresAlone(world))?.covered.includes(node) === false) return;
+  // The WAL of an instance that has been away must be compared first. The setting would also outlast the election.
+  const { hasRestarted } = await readPostgresMemory(world);
+  if (hasRestarted === true && !(await canFetchPostgresWal(world, { server, facts }, node))) return;
   await changePostgresSettings(world, server, {
     primary_conninfo: connection,
     primary_slot_name: '',

@@ -7,18 +7,19 @@ import {
   type PostgresFacts,
   type PostgresUpstream,
   readPostgresUpstream,
+  readPostgresWalSource,
 } from '../server/facts.ts';
 import { markPostgresAlone, notePostgresMark, readPostgresAlone } from '../data/marks.ts';
 import { readPostgresMemory, rememberPostgres } from '../memory.ts';
 import { changePostgresSettings, type PostgresProcess } from '../server/query.ts';
 import { findPostgresFork, isUnrelatedPostgresData, readPostgresRemains } from '../data/rejoin.ts';
-import type { PostgresRemains } from '../data/wal-comparison.ts';
+import { hasHiddenPostgresFork, type PostgresRemains } from '../data/wal-comparison.ts';
 import { readPostgresEnd } from '../server/server.ts';
 import { isManagedPostgresSlot } from '../slots/facts.ts';
 import { ownPostgresSlot } from '../slots/slots.ts';
 import { launchPostgresStandby, NEW_POSTGRES_COPY } from '../standby.ts';
 import { postgresUpstreamConnection } from '../server/start-script.ts';
-import { isNewerWalPosition, walSegmentName } from '@holdfast/base/postgres-wal';
+import { findWalFork, isNewerWalPosition, walSegmentName } from '@holdfast/base/postgres-wal';
 import type { PostgresWorld } from '../world.ts';
 
 type Following = {
@@ -186,6 +187,23 @@ export async function canFollowPostgresPrimary(
   const upstream = await readPostgresUpstream(world, following.primary);
   if (!upstream.ok) return false;
   return !(await hasDiverged(world, following, upstream.value, await readPostgresRemains(world)));
+}
+
+/**
+ * Returns false if the WAL of another standby differs from this one's, or if that standby cannot be queried yet.
+ * PostgreSQL itself refuses a divergence that the timeline histories show.
+ */
+export async function canFetchPostgresWal(
+  world: PostgresWorld,
+  { server, facts }: Pick<Following, 'server' | 'facts'>,
+  node: string,
+): Promise<boolean> {
+  const source = await readPostgresWalSource(world, node);
+  if (!source.ok) return false;
+  const running = { pid: server.pid, position: facts.position };
+  const remains = { ...(await readPostgresRemains(world)), running };
+  const fork = findWalFork(remains.history, source.value.history);
+  return !(await hasHiddenPostgresFork(world, remains, source.value, fork));
 }
 
 /** Gets WAL that the primary no longer has from the archive, and takes a new copy if that fails. */

@@ -165,7 +165,7 @@ type UpstreamAnswer = {
 
 const TIMELINE_DIGITS = 8;
 
-/** The information that a standby needs about the primary. */
+/** The information that a standby needs about the server from which it gets its WAL. */
 export type PostgresUpstream = {
   readonly node: string;
   readonly system: string;
@@ -182,15 +182,26 @@ export async function readPostgresUpstream(
   world: PostgresWorld,
   node: string,
 ): Promise<Result<PostgresUpstream, string>> {
+  const source = await readPostgresWalSource(world, node);
+  return source.ok && source.value.isStandby
+    ? fail(`the server on ${node} is not a primary`)
+    : source;
+}
+
+/** Like `readPostgresUpstream`, but also accepts a standby. */
+export async function readPostgresWalSource(
+  world: PostgresWorld,
+  node: string,
+): Promise<Result<PostgresUpstream & { readonly isStandby: boolean }, string>> {
   const answer = await queryPostgres(world, postgresServerAt(world, node), UPSTREAM_FACTS);
   if (!answer.ok) return answer;
   const upstream = JSON.parse(answer.value) as UpstreamAnswer;
-  if (upstream.isStandby) return fail(`the server on ${node} is not a primary`);
   const segments = upstream.segments ?? [];
   const timeline = newestWalTimeline(segments) ?? 1;
   const parts = segments.map((name) => name.slice(TIMELINE_DIGITS)).sort();
   return ok({
     ...{ node, system: upstream.system, hasWeakCommits: upstream.hasWeakCommits },
+    isStandby: upstream.isStandby,
     history: readWalHistory(timeline, upstream.history ?? undefined),
     historyText: upstream.history ?? undefined,
     oldestPart: parts[0] ?? '',

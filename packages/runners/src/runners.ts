@@ -64,6 +64,11 @@ export type RunnersOptions = AgentRunnerOptions & {
   /** The root under which third-party agent modules are found, if it differs from `root`. */
   readonly moduleRoot?: string;
   /**
+   * The root of the operation journal and the output pipes, if it differs from `root`. Two processes must not share
+   * them, because each would overwrite the other's records and read its agents' output.
+   */
+  readonly privateRoot?: string;
+  /**
    * Called exactly once for every `run`, and never synchronously. After a kill, it is called when all processes have
    * exited.
    */
@@ -134,7 +139,7 @@ function withWholePaths(options: RunnersOptions): RunnersOptions {
 
 export function createRunners(given: RunnersOptions): Runners {
   const options = withWholePaths(given);
-  const { root, log, onExit, onFenceExit } = options;
+  const { root, privateRoot = root, log, onExit, onFenceExit } = options;
   const stateFolder = openAgentStateDirectory(root);
   createResourceLogDirectory(root);
   const hostEnvironment = readHostEnvironment();
@@ -143,8 +148,8 @@ export function createRunners(given: RunnersOptions): Runners {
   const { plugins: modules, resourcePlugins: resourceModules = [] } = options;
   const host = new PluginHost({ modules, resourceModules, find, stateFolder, env }, log);
   const watches = openResourceWatches(options);
-  const journal = new AgentRunJournal(root, log);
-  const childOptions = openChildOptions(root, journal);
+  const journal = new AgentRunJournal(privateRoot, log);
+  const childOptions = openChildOptions(root, privateRoot, journal);
   const life = randomUUID();
   const launcher = new AgentLauncher(life, log);
   const started = new Set<string>();
@@ -269,8 +274,12 @@ function openStallWatch(options: RunnersOptions, watches: ResourceWatches): Stal
   });
 }
 
-function openChildOptions(root: string, { onSpawned }: AgentRunJournal): ChildOptions {
-  const pipes = new OutputPipes(join(root, PIPES_DIRECTORY));
+function openChildOptions(
+  root: string,
+  privateRoot: string,
+  { onSpawned }: AgentRunJournal,
+): ChildOptions {
+  const pipes = new OutputPipes(join(privateRoot, PIPES_DIRECTORY));
   return { directory: openCoresDirectory(root), pipes, onSpawned };
 }
 

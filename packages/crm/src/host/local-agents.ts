@@ -1,5 +1,7 @@
-/** Queries this host's agents directly, for use when no daemon is available. */
-import { existsSync } from 'node:fs';
+/** Queries this host's agents directly, whether or not its daemon is running. */
+import { randomUUID } from 'node:crypto';
+import { existsSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BUILT_IN_FENCE_AGENTS, callId } from '@holdfast/base';
 import { installedAgentModule, installedFolder } from '@holdfast/base/installation';
@@ -20,8 +22,11 @@ export async function withLocalAgents<Answer>(
   use: (runners: Runners) => Promise<Answer>,
   more: Partial<Pick<RunnersOptions, 'plugins' | 'onFenceExit'>> = {},
 ): Promise<Answer> {
+  // The runners create this directory only if they need it, and work without it on a full disk.
+  const privateRoot = join(tmpdir(), `holdfast-crm-${randomUUID()}`);
   const runners = createRunners({
     root,
+    privateRoot,
     ocfPaths: [
       join(root, 'usr/lib/ocf/resource.d'),
       '/usr/lib/ocf/resource.d',
@@ -39,6 +44,7 @@ export async function withLocalAgents<Answer>(
     return await use(runners);
   } finally {
     await runners.close();
+    rmSync(privateRoot, { recursive: true, force: true });
   }
 }
 

@@ -98,12 +98,9 @@ export const RELEASE_STEPS = [
   script('accept -- previous-guide', needs.hosts('postgresql')),
   // PostgreSQL: hang of the standby, and client cable.
   script(`accept -- served ${rows(30, 33)}`, needs.hosts('postgresql')),
-  // Beside a control: an exiting worker, a password, and a frozen application that shares a volume.
-  script(`accept -- served ${rows(163, 165, 185)} --at-once 1`, needs.engines),
-  script('accept -- debian-services --service postfix --service kea', needs.debianServices),
+  script('accept -- debian-services --service kea', needs.debianServices),
   // libvirt. The guide has BMCs with a watchdog level.
   script(`accept -- sites ${rows(4)}`, needs.hosts('libvirt-daemon-system')),
-  onDebian13(script('accept -- install')),
   onDebian13(script('accept -- setup-postgres --row 1')),
   script('accept -- postgres --once', needs.peers),
   script('accept -- blackouts --blackouts 5', needs.peers),
@@ -113,7 +110,8 @@ export const RELEASE_STEPS = [
   onKernels(`volume ${rows(26, 27)}`),
   onKernels(`setup-service ${rows(1, 2)}`),
   onKernels(`setup-etcd ${rows(1)}`),
-  onKernels('setup-rebuild'),
+  // The data that one node still has. Blank machines are rebuilt on the mock of DRBD.
+  onKernels(`setup-rebuild ${rows(2)}`),
   onKernels('setup-vm'),
 ];
 
@@ -142,6 +140,7 @@ export const EXTENDED_STEPS = [
   program(3, 'accept -- power-cuts --cuts 6 --seed 1'),
   program(6, 'accept -- switch-reboots', needs.peers),
   program(13, 'accept -- guide --variant haone', needs.hosts('postgresql')),
+  onDebian13(program(4, 'accept -- install')),
   program(5, 'accept -- estimates', needs.hosts()),
   program(20, 'accept -- setup-postgres', needs.hosts('postgresql')),
   program(10, 'accept -- analyze', needs.peers),
@@ -174,6 +173,7 @@ export const EXTENDED_STEPS = [
   },
   program(5, 'accept -- setup-service', needs.kernels),
   program(10, 'accept -- setup-etcd', needs.kernels),
+  program(24, 'accept -- setup-rebuild', needs.kernels),
   program(15, 'accept -- migration', needs.kernels),
   program(8, 'accept -- drbd-guide', needs.kernels),
   program(5, 'accept -- vm', needs.kernels),

@@ -88,6 +88,18 @@ function metricNames(checkout: string): readonly string[] {
   return captures(source, /'((?:holdfast|ha_cluster)_\w+[a-z])'/g);
 }
 
+/** The parameters that all fence agents share have their own section. */
+function agents(page: string): readonly Entry[] {
+  const all = sections(page, '##');
+  const [, common = ''] = all.find(([title]) => title === 'Parameters of all fence agents') ?? [];
+  return all
+    .filter(([title]) => title.includes(':'))
+    .map(([agent, body]) => [
+      agent,
+      [...firstColumn(agent.startsWith('stonith:') ? common : ''), ...firstColumn(body)],
+    ]);
+}
+
 export async function publicNames(checkout: string): Promise<Names> {
   const page = (name: string): string =>
     readFileSync(join(checkout, `docs/reference/${name}.md`), 'utf8');
@@ -100,7 +112,7 @@ export async function publicNames(checkout: string): Promise<Names> {
   };
   return mergeNames([
     ...commands(page('commands')),
-    ...sections(page('agents'), '##').map(([agent, body]): Entry => [agent, firstColumn(body)]),
+    ...agents(page('agents')),
     ...(await Promise.all(['client', 'agent'].map(exported))),
     [
       'Pacemaker-compatible commands',

@@ -160,7 +160,8 @@ for (const ending of ['demotion', 'crash'])
       cluster.members.add('hatwo');
       await pair.must(cluster, 'hatwo', 'start');
       await untilOpen(pair, 'hatwo');
-      const positionOf = (node) => cluster.host.nodeAttributes.get('postgres-db')?.get(node) ?? '';
+      const positionOf = (node: string): string =>
+        cluster.host.nodeAttributes.get('postgres-db')?.get(node) ?? '';
       await pair.monitorUntil(cluster, 'both nodes have published their positions', () =>
         ['haone', 'hatwo'].every((node) => positionOf(node).includes('/')),
       );

@@ -20,11 +20,11 @@ void t.test('a different effect and an unreported mistake are silent differences
 });
 
 void t.test('only the refusal of a move to an unpromoted instance is a known difference', (t) => {
-  const state = (node, task) =>
+  const state = (node: string, task: string) =>
     `<node_state id="${node}" uname="${node}"><lrm_rsc_op operation_key="db_${task}_0"/></node_state>`;
   const cib = `<nvpair name="promotable"/>${state('left', 'promote')}${state('right', 'start')}`;
-  const side = (code) => ({ code, cib, stdout: '', stderr: '', changes: [] });
-  const differenceOf = (node) =>
+  const side = (code: number) => ({ code, cib, nowMs: 0, stdout: '', stderr: '', changes: [] });
+  const differenceOf = (node: string) =>
     knownDifference({
       ...caseOf(1),
       program: 'crm_resource',

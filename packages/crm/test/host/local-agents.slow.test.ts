@@ -1,5 +1,6 @@
 import { chmodSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { milliseconds, nodeName } from '@holdfast/base';
 import t from 'tap';
 import { runLocalFenceAgent } from '#src/host/local-agents.js';
 
@@ -11,8 +12,13 @@ void t.test("an agent that crm runs uses neither the daemon's pipes nor its jour
   });
   chmodSync(join(root, 'usr/sbin/fence_rack'), 0o755);
   process.env['TMPDIR'] = join(root, 'tmp');
-  const run = { device: 'rack', agent: 'fence_rack', action: 'status', target: 'haone' };
-  const end = await runLocalFenceAgent(root, { ...run, parameters: {}, timeoutMs: 20_000 });
+  const run = { device: 'rack', agent: 'fence_rack', action: 'status', target: nodeName('haone') };
+  const end = await runLocalFenceAgent(root, {
+    ...run,
+    plug: '1',
+    parameters: {},
+    timeoutMs: milliseconds(20_000),
+  });
   t.same([end.code, end.output.trim()], [1, 'no such outlet']);
   t.same(readdirSync(join(root, 'run/holdfast/pipes')), ['7']);
   t.equal(readFileSync(join(root, 'run/holdfast/operations'), 'utf8'), '');
